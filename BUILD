@@ -20,6 +20,7 @@ test_suite(
         "//admin/declared:forming_test",
         "//admin/declared:layout_test",
         "//gossip:chaos_sim_test",
+        "//node/backup:recording_sim_test",
         "//node/cluster/commands:reshard_sim_test",
         "//node/cluster/control:control_config_test",
         "//node/cluster/control:control_memory_test",

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/repository/marks.h"
 #include "admin/repository/restore_plan.h"
+#include "admin/repository/stored_file.h"
 #include "admin/repository/time_text.h"
 #include "admin/session/advice.h"
 
@@ -21,8 +22,10 @@ absl::Status DamageAfter(const backup::Contents& contents, int64_t ms, int64_t u
   for (const backup::FullBackup& full : contents.fulls) {
     if (!full.fault.ok() && full.started_ms > ms && full.started_ms <= until_ms) return full.fault;
   }
-  if (!contents.log_faults.empty()) return contents.log_faults.front();
   for (const backup::ShardLog& log : contents.logs) {
+    const int64_t end_ms = std::min(log.last_ms(), until_ms);
+    if (end_ms <= ms || log.Find(end_ms).has_value()) continue;
+    if (!log.faults().empty()) return log.faults().back();
     for (const backup::ShardLog::Hole& hole : log.Holes()) {
       if (hole.after.last_ms > ms && hole.before.last_ms <= until_ms)
         return backup::HoleError(log, hole);
@@ -33,7 +36,8 @@ absl::Status DamageAfter(const backup::Contents& contents, int64_t ms, int64_t u
 
 absl::Status NoSuchMoment(std::optional<int64_t> at_ms, std::optional<int64_t> before_ms,
                           std::optional<int64_t> after_ms) {
-  if (!at_ms.has_value()) return absl::FailedPreconditionError("the target has no complete backup");
+  if (!at_ms.has_value())
+    return absl::FailedPreconditionError("the repository has no complete backup");
   std::string text = absl::StrCat("no backup has the moment ", backup::MomentText(*at_ms));
   if (before_ms.has_value())
     absl::StrAppend(&text, ". The last one before it is ", backup::MomentText(*before_ms));
@@ -61,19 +65,45 @@ absl::StatusOr<FetchedBackup> FetchFull(Workbench& bench, const backup::FullMani
   return fetched;
 }
 
+// An earlier base and a longer log stand in for a damaged base.
+absl::StatusOr<std::string> ReplayPart(Workbench& bench, const backup::RestorePlan::Part& part,
+                                       std::vector<std::string>* warnings) {
+  const backup::Base* base = part.cut.base;
+  std::vector<backup::ShardLog::Step> steps = part.log->StepsOf(part.cut);
+  while (true) {
+    absl::StatusOr<std::string> path = bench.Replay(*base, steps, part.cut.ms);
+    if (!absl::IsDataLoss(path.status())) return path;
+    std::vector<backup::ShardLog::Step> before;
+    const backup::Base* const earlier = part.log->StepsTo(*base, &before);
+    if (earlier == nullptr) return path;
+    const absl::Status read = backup::ReadPieces(
+        bench.repository(), base->manifest.file,
+        [&bench](std::string_view piece) { return bench.Advance(piece.size()); });
+    if (!absl::IsDataLoss(read)) return path;
+    warnings->push_back(absl::StrCat(read.message(), ". An earlier base stands in."));
+    base = earlier;
+    steps.insert(steps.begin(), before.begin(), before.end());
+  }
+}
+
 absl::StatusOr<FetchedBackup> FetchMoment(Workbench& bench, const backup::Contents& contents,
-                                          int64_t ms) {
+                                          int64_t ms, bool needs_record) {
   const absl::StatusOr<backup::RestorePlan> plan = backup::PlanRestore(contents.logs, ms);
   if (!plan.ok()) return plan.status();
+  FetchedBackup fetched{
+      .ms = ms, .continuous = true, .spread_ms = plan->skew_ms + backup::kMarkMillis};
   absl::StatusOr<backup::ClusterRecord> record = backup::ReadClusterRecord(bench.repository(), ms);
-  if (!record.ok()) return record.status();
-  FetchedBackup fetched{.data = {.record = *std::move(record)},
-                        .ms = ms,
-                        .continuous = true,
-                        .spread_ms = plan->skew_ms + backup::kMarkMillis};
+  if (record.ok()) {
+    fetched.data.record = *std::move(record);
+  } else if (!backup::IsFaultOfObject(record.status())) {
+    return record.status();
+  } else if (needs_record && absl::IsDataLoss(record.status())) {
+    return WithAdvice(record.status(), "--without-config restores the keys alone.");
+  } else {
+    fetched.warnings.push_back(absl::StrCat(record.status().message(), "."));
+  }
   for (const backup::RestorePlan::Part& part : plan->parts) {
-    const absl::StatusOr<std::string> path =
-        bench.Replay(*part.cut.base, part.log->StepsOf(part.cut), part.cut.ms);
+    const absl::StatusOr<std::string> path = ReplayPart(bench, part, &fetched.warnings);
     if (!path.ok()) return path.status();
     fetched.data.files.push_back(
         {*path, SavedFile::Origin{*part.cut.state, part.slots, part.overlay, part.cut.ms}});
@@ -99,7 +129,8 @@ absl::StatusOr<ChosenBackup> ChooseBackup(const backup::Contents& contents,
   }
   for (const backup::FullBackup& full : contents.fulls) {
     if (full.manifest.has_value())
-      consider(full.manifest->last_ms, {full.manifest->last_ms, &*full.manifest});
+      consider(full.manifest->first_ms == until_ms ? until_ms : full.manifest->last_ms,
+               {full.manifest->last_ms, &*full.manifest});
   }
   const std::optional<int64_t> before_ms =
       before.has_value() ? std::optional(before->ms) : std::nullopt;
@@ -111,15 +142,46 @@ absl::StatusOr<ChosenBackup> ChooseBackup(const backup::Contents& contents,
   return NoSuchMoment(at_ms, before_ms, after_ms);
 }
 
-absl::StatusOr<FetchedBackup> FetchBackup(Workbench& bench, std::optional<int64_t> at_ms,
-                                          bool with_discarded) {
+absl::Status CheckEndOfLogs(const std::vector<backup::ShardLog>& logs, int64_t listed_ms) {
+  constexpr int64_t kUploadLagMillisMax = 60'000;  // Twice the longest backup-upload-interval.
+  const std::vector<backup::TimeRange> ranges = backup::RestorableRanges(logs);
+  if (ranges.empty())
+    return absl::DataLossError("the continuous backup has no moment that all shards have recorded");
+  const int64_t last_ms = ranges.back().last_ms;
+  const absl::StatusOr<backup::RestorePlan> plan = backup::PlanRestore(logs, last_ms);
+  if (!plan.ok()) return absl::DataLossError(plan.status().message());
+  for (const backup::ShardLog& log : logs) {
+    if (std::min(log.last_ms(), listed_ms) <= last_ms + plan->skew_ms + kUploadLagMillisMax)
+      continue;
+    return absl::DataLossError(absl::StrCat("no moment after ", backup::MomentText(last_ms),
+                                            " can be restored, although the log of shard ",
+                                            log.shard(), " continues until ",
+                                            backup::MomentText(log.last_ms())));
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<FetchedBackup> FetchBackup(Workbench& bench, const FetchOptions& options) {
+  if (!options.full_folder.empty()) {
+    const auto manifest = backup::ReadRecord<backup::FullManifest>(
+        bench.repository(), backup::ManifestName(options.full_folder));
+    return manifest.ok() ? FetchFull(bench, *manifest) : manifest.status();
+  }
   const absl::StatusOr<backup::Contents> contents =
-      backup::ReadContents(bench.repository(), with_discarded);
+      backup::ReadContents(bench.repository(), options.with_discarded);
   if (!contents.ok()) return contents.status();
-  const absl::StatusOr<ChosenBackup> chosen = ChooseBackup(*contents, at_ms);
+  const absl::StatusOr<ChosenBackup> chosen = ChooseBackup(*contents, options.at_ms);
   if (!chosen.ok()) return chosen.status();
-  return chosen->full != nullptr ? FetchFull(bench, *chosen->full)
-                                 : FetchMoment(bench, *contents, chosen->ms);
+  absl::StatusOr<FetchedBackup> fetched =
+      chosen->full != nullptr ? FetchFull(bench, *chosen->full)
+                              : FetchMoment(bench, *contents, chosen->ms, options.needs_record);
+  if (!fetched.ok()) return fetched;
+  for (const absl::Status& fault : contents->Faults())
+    fetched->warnings.push_back(absl::StrCat(fault.message(), ". This moment does not need it."));
+  if (options.at_ms.has_value() || contents->logs.empty()) return fetched;
+  if (const absl::Status end = CheckEndOfLogs(contents->logs, options.now_ms); !end.ok())
+    fetched->warnings.push_back(absl::StrCat("Later writes may be missing: ", end.message(), "."));
+  return fetched;
 }
 
 }  // namespace slotmesh::admin

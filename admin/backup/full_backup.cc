@@ -15,6 +15,7 @@
 #include "admin/repository/names.h"
 #include "admin/repository/stored_file.h"
 #include "admin/restore/backup_calls.h"
+#include "admin/session/advice.h"
 #include "node/threads/in_parallel.h"
 
 namespace slotmesh::admin {
@@ -61,6 +62,7 @@ class FullBackupRun {
   // Returns the error of a job that another round may repair in *passing.
   absl::Status RunRound(const std::vector<SlotCover::Need>& needs, absl::Status* passing);
   void Begin(Job& job) const;
+  absl::Status CheckSource(const backup::ShardState& state) const;
   absl::Status Copy(Job& job);
   // Reports the progress, and waits as the rate limit demands.
   void Advance(Job& job, size_t bytes, const backup::SnapshotProgress& progress);
@@ -73,6 +75,7 @@ class FullBackupRun {
   SlotCover cover_;
   backup::FullManifest manifest_{.first_ms = INT64_MAX};
   std::set<std::string> failed_replicas_;
+  std::vector<std::string> cluster_ids_;  // If not empty, no other source may store a backup.
   int files_ = 0;
 
   std::mutex mutex_;  // Guards the following.
@@ -99,6 +102,16 @@ void FullBackupRun::Begin(Job& job) const {
               .state = snapshot->state(),
               .overlay = job.need.overlay};
   job.snapshot.emplace(*std::move(snapshot));
+}
+
+absl::Status FullBackupRun::CheckSource(const backup::ShardState& state) const {
+  if (cluster_ids_.empty() || std::ranges::count(cluster_ids_, state.source) > 0)
+    return absl::OkStatus();
+  return WithAdvice(
+      absl::FailedPreconditionError(absl::StrCat(repository_.Locate(""),
+                                                 " has the backups of another cluster, and a "
+                                                 "restore would take this one as their latest")),
+      "Choose another repository. If this cluster has replaced that one, add --new-source once.");
 }
 
 void FullBackupRun::Advance(Job& job, size_t bytes, const backup::SnapshotProgress& progress) {
@@ -161,7 +174,9 @@ absl::Status FullBackupRun::RunRound(const std::vector<SlotCover::Need>& needs,
     Begin(jobs[i]);
   });
   for (Job& job : jobs) {
-    if (job.status.ok()) begun.push_back(&job);
+    if (!job.status.ok()) continue;
+    if (absl::Status own = CheckSource(job.part.state); !own.ok()) return own;
+    begun.push_back(&job);
   }
   std::ranges::stable_sort(begun, std::greater(),
                            [](const Job* job) { return job->part.state.map_version(); });
@@ -233,6 +248,11 @@ absl::StatusOr<StoredBackup> FullBackupRun::Run(LayoutFinder& finder) {
                     : client.status();
   if (!record.ok()) return record.status();
   manifest_.record = *std::move(record);
+  if (!options_.accepts_other_source) {
+    absl::StatusOr<std::vector<std::string>> ids = backup::ReadClusterIds(repository_);
+    if (!ids.ok()) return ids.status();
+    cluster_ids_ = *std::move(ids);
+  }
   absl::Status status = CoverAllSlots(finder);
   if (status.ok())
     status = repository_.Put(backup::ManifestName(folder_), backup::ToJson(manifest_));

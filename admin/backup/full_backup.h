@@ -31,6 +31,7 @@ struct FullBackupOptions {
   std::function<absl::StatusOr<backup::Repository>()> open_repository;
   uint64_t bytes_per_second = 0;  // Of all shards together. 0 means no limit.
   bool from_primaries = false;
+  bool accepts_other_source = false;  // The repository may have the backups of another cluster.
   std::function<void(const FullProgress&)> on_progress;  // Called by one thread at a time.
 };
 

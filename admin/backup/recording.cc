@@ -21,8 +21,9 @@ absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
         client->Ask({"INFO", "persistence", "replication"});
     if (absl::Status asked = StatusOfReply(node, info); !asked.ok()) return asked;
     InfoFields fields = ParseInfoFields(info->text);
-    RecorderInfo& one = recorders.emplace_back(RecorderInfo{
-        node, fields["backup_state"], fields["backup_target"], fields["backup_error"]});
+    RecorderInfo& one = recorders.emplace_back(
+        RecorderInfo{node, fields["backup_state"], fields["backup_target"], fields["backup_error"],
+                     fields["backup_warning"], fields["backup_base_in_progress"] == "1"});
     if (!absl::SimpleAtoi(fields["backup_restorable_age_seconds"], &one.age_seconds))
       one.age_seconds = 0;
     one.is_replica = !layout->clustered && fields["role"] != "master";
@@ -30,6 +31,17 @@ absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
   }
   if (recorders.empty()) return absl::FailedPreconditionError("no shard has a slot");
   return recorders;
+}
+
+absl::Status Recording::Demand(const std::vector<RecorderInfo>& recorders,
+                               const std::string& subcommand) const {
+  absl::Status status;
+  for (const RecorderInfo& one : recorders) {
+    absl::StatusOr<RespClient> client = open_(one.node);
+    status.Update(client.ok() ? StatusOfReply(one.node, client->Ask({"SERVERBACKUP", subcommand}))
+                              : client.status());
+  }
+  return status;
 }
 
 absl::StatusOr<Recording::Settings> Recording::AskSettings() const {

@@ -26,6 +26,8 @@ struct RecorderInfo {
   std::string phase;
   std::string target;
   std::string error;
+  std::string warning;
+  bool takes_base = false;
   uint32_t age_seconds = 0;  // Of the last restorable moment, rounded down.
   bool is_replica = false;
   bool has_own_replicas = false;  // It is standalone, so a change of its settings misses them.
@@ -42,6 +44,9 @@ class Recording {
 
   // Asks the primaries that have slots.
   absl::StatusOr<std::vector<RecorderInfo>> Ask();
+  // Sends SERVERBACKUP with this subcommand to each of these nodes. Returns the first error.
+  absl::Status Demand(const std::vector<RecorderInfo>& recorders,
+                      const std::string& subcommand) const;
   // The values of all directives backup-* on one node.
   absl::StatusOr<Settings> AskSettings() const;
   // Returns a warning, or nothing.

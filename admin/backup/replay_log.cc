@@ -58,7 +58,8 @@ std::optional<std::string> ReplayLog::Take(const backup::ShardLog::Step& step,
       return std::nullopt;
     const std::optional<backup::Mark> mark =
         node::IsMark(words) ? backup::Mark::Parse(words[1]) : std::nullopt;
-    ended_ = mark.has_value() && until_ms_.has_value() && mark->ms > *until_ms_;
+    ended_ =
+        !step.precedes_cut && mark.has_value() && until_ms_.has_value() && mark->ms > *until_ms_;
     if (ended_) break;
     Translate(words, bytes.substr(begin, commands.position() - begin));
     if (!mark.has_value() && until_ms_.has_value()) continue;

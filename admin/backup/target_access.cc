@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 
@@ -22,7 +23,22 @@ absl::StatusOr<backup::Repository> OpenTarget(const backup::RepositoryOptions& o
                                   creates ? backup::RandomBytes(backup::kRepositoryIdBytes) : "");
 }
 
-bool IsBackupTarget(const std::string& path) {
+std::string SplitOffFullBackup(std::string* path) {
+  const std::filesystem::path folder = path->substr(0, path->find_last_not_of('/') + 1);
+  const std::string name = folder.filename();
+  // The name is a time and a token. A user's own folder may be named after a date.
+  constexpr int64_t kDateMax = 9999'12'31;
+  if (folder.parent_path().filename() != backup::kFullFolder ||
+      std::ranges::count(name, '-') != 1 || backup::TimeOfName(name) <= kDateMax) {
+    return "";
+  }
+  *path = folder.parent_path().parent_path();
+  if (path->empty()) *path = ".";
+  return std::filesystem::path(backup::kFullFolder) / name;
+}
+
+bool IsBackupTarget(std::string path) {
+  SplitOffFullBackup(&path);
   for (const char* const name :
        {backup::kRepositoryObject, backup::kFullFolder, backup::kShardsFolder}) {
     std::error_code ignored;

@@ -18,8 +18,12 @@ namespace slotmesh::admin {
 absl::StatusOr<backup::Repository> OpenTarget(const backup::RepositoryOptions& options,
                                               const CliEnvironment& environment, bool creates);
 
-// True for an S3 address, and for a folder that has a repository or parts of one.
-bool IsBackupTarget(const std::string& path);
+// True for an S3 address, and for a folder that has a repository or parts of one, or a full backup.
+bool IsBackupTarget(std::string path);
+
+// If *path names the folder of a full backup, shortens it to the repository and returns that
+// folder's name within it. Otherwise returns nothing.
+std::string SplitOffFullBackup(std::string* path);
 
 struct UnpackOptions {
   backup::RepositoryOptions repository;

@@ -9,9 +9,7 @@
 #include "admin/backup/fetch.h"
 #include "admin/repository/contents.h"
 #include "admin/repository/names.h"
-#include "admin/repository/restore_plan.h"
 #include "admin/repository/stored_file.h"
-#include "admin/repository/time_text.h"
 #include "admin/restore/saved_keys.h"
 #include "node/commands/server/digest.h"
 
@@ -39,27 +37,6 @@ absl::StatusOr<std::string> ConsumeDigest(const absl::StatusOr<std::string>& pat
   return all.Hex();
 }
 
-// DATA_LOSS unless a restore can use the logs nearly up to their ends. The logs were listed one
-// after the other from `listed_ms` on, so later segments of a running backup do not count.
-absl::Status CheckEndOfLogs(const std::vector<backup::ShardLog>& logs, int64_t listed_ms) {
-  constexpr int64_t kUploadLagMillisMax = 60'000;  // Twice the longest backup-upload-interval.
-  const std::vector<backup::TimeRange> ranges = backup::RestorableRanges(logs);
-  if (ranges.empty())
-    return absl::DataLossError("the continuous backup has no moment that all shards have recorded");
-  const int64_t last_ms = ranges.back().last_ms;
-  const absl::StatusOr<backup::RestorePlan> plan = backup::PlanRestore(logs, last_ms);
-  if (!plan.ok()) return absl::DataLossError(plan.status().message());
-  for (const backup::ShardLog& log : logs) {
-    if (std::min(log.last_ms(), listed_ms) <= last_ms + plan->skew_ms + kUploadLagMillisMax)
-      continue;
-    return absl::DataLossError(absl::StrCat("no moment after ", backup::MomentText(last_ms),
-                                            " can be restored, although the log of shard ",
-                                            log.shard(), " continues until ",
-                                            backup::MomentText(log.last_ms())));
-  }
-  return absl::OkStatus();
-}
-
 class Verifier {
  public:
   explicit Verifier(Workbench& bench) : bench_(bench), repository_(bench.repository()) {}
@@ -75,12 +52,14 @@ class Verifier {
 
  private:
   void Note(const absl::Status& status);
+  // Pruning deletes a manifest before the pieces and the log that follow from it.
+  void NoteUnlessPruned(const absl::Status& status, const std::string& manifest);
   absl::Status Count(std::string_view object);
   void CheckFolder(const std::string& folder);
   void CheckFile(const backup::StoredFile& file, const std::string& manifest);
   // The data at `path` must equal that of `file`, except for keys that are dead at `ms`.
-  void Compare(const absl::StatusOr<std::string>& path, const backup::StoredFile& file,
-               const backup::ShardState& state, int64_t ms);
+  absl::Status Compare(const absl::StatusOr<std::string>& path, const backup::StoredFile& file,
+                       const backup::ShardState& state, int64_t ms);
   void CheckLog(const backup::ShardLog& log);
 
   Workbench& bench_;
@@ -92,6 +71,10 @@ class Verifier {
 void Verifier::Note(const absl::Status& status) {
   if (backup::IsFaultOfObject(status)) return verdict_.faults.push_back(status);
   failure_.Update(status);
+}
+
+void Verifier::NoteUnlessPruned(const absl::Status& status, const std::string& manifest) {
+  if (!backup::IsFaultOfObject(status) || repository_.Has(manifest).value_or(true)) Note(status);
 }
 
 absl::Status Verifier::Count(std::string_view object) {
@@ -116,19 +99,17 @@ void Verifier::CheckFile(const backup::StoredFile& file, const std::string& mani
   if (!failure_.ok()) return;
   const absl::Status read = backup::ReadPieces(
       repository_, file, [this](std::string_view piece) { return Count(piece); });
-  const bool pruned =
-      absl::IsDataLoss(read) && absl::IsNotFound(repository_.Get(manifest).status());
-  if (!pruned) Note(read);
+  NoteUnlessPruned(read, manifest);
 }
 
 void Verifier::CheckObjects(const backup::Contents& contents) {
+  for (const absl::Status& fault : contents.Faults()) Note(fault);
+  Note(repository_.CheckIdentity());
   for (const backup::FullBackup& full : contents.fulls) {
-    Note(full.fault);
     if (!full.manifest.has_value()) continue;
     for (const backup::FullPart& part : full.manifest->parts)
       CheckFile(part.file, backup::ManifestName(full.folder));
   }
-  for (const absl::Status& fault : contents.log_faults) Note(fault);
   CheckFolder(backup::kConfigFolder);
   for (const backup::ShardLog& log : contents.logs) {
     const backup::ShardFolders folders(log.shard());
@@ -138,7 +119,7 @@ void Verifier::CheckObjects(const backup::Contents& contents) {
           absl::StrCat(repository_.Locate(folders.bases), " has no base for the shard's log")));
     }
     for (const backup::Base* base : log.Bases())
-      CheckFile(base->manifest.file, absl::StrCat(folders.bases, "/", base->name.Name()));
+      CheckFile(base->manifest.file, base->ManifestName());
     for (const backup::ShardLog::Hole& hole : log.Holes()) Note(backup::HoleError(log, hole));
   }
 }
@@ -149,23 +130,21 @@ void Verifier::CheckLatest(const backup::Contents& contents, int64_t listed_ms) 
   verdict_.latest_ms = latest->ms;
   if (contents.logs.empty()) return;
   Note(CheckEndOfLogs(contents.logs, listed_ms));
-  const auto records = repository_.List(backup::kConfigFolder);
-  if (!records.ok() || !records->empty()) return Note(records.status());
-  Note(absl::DataLossError(absl::StrCat(repository_.Locate(backup::kConfigFolder),
-                                        " is missing, so no users and settings can be restored")));
+  Note(backup::FindClusterRecord(repository_, latest->ms).status());
 }
 
-void Verifier::Compare(const absl::StatusOr<std::string>& path, const backup::StoredFile& file,
-                       const backup::ShardState& state, int64_t ms) {
+absl::Status Verifier::Compare(const absl::StatusOr<std::string>& path,
+                               const backup::StoredFile& file, const backup::ShardState& state,
+                               int64_t ms) {
   const absl::StatusOr<std::string> got = ConsumeDigest(path, state, ms);
   const absl::StatusOr<std::string> wanted =
       got.ok() ? ConsumeDigest(bench_.Download(file), state, ms) : got;
-  if (!wanted.ok()) return Note(wanted.status());
+  if (!wanted.ok()) return wanted.status();
   ++verdict_.loaded;
   ++verdict_.compared;
-  if (*got == *wanted) return;
-  Note(absl::DataLossError(absl::StrCat(repository_.Locate(file.name),
-                                        " has other data than its restore in a scratch node")));
+  if (*got == *wanted) return absl::OkStatus();
+  return absl::DataLossError(absl::StrCat(repository_.Locate(file.name),
+                                          " has other data than its restore in a scratch node"));
 }
 
 void Verifier::CheckLog(const backup::ShardLog& log) {
@@ -174,15 +153,17 @@ void Verifier::CheckLog(const backup::ShardLog& log) {
     const auto& [file, database, state] = base->manifest;
     std::vector<backup::ShardLog::Step> steps;
     const backup::Base* const earlier = log.StepsTo(*base, &steps);
-    Compare(earlier == nullptr ? bench_.Reload(file, state)
-                               : bench_.Replay(*earlier, steps, std::nullopt),
-            file, state, base->name.ms);
+    const absl::StatusOr<std::string> path = earlier == nullptr
+                                                 ? bench_.Reload(file, state)
+                                                 : bench_.Replay(*earlier, steps, std::nullopt);
+    NoteUnlessPruned(Compare(path, file, state, base->name.ms),
+                     (earlier == nullptr ? base : earlier)->ManifestName());
   }
   const std::optional<backup::ShardLog::Cut> end = log.Find(log.last_ms());
   if (!failure_.ok() || !end.has_value()) return;
-  Note(ConsumeDigest(bench_.Replay(*end->base, log.StepsOf(*end), end->ms), *end->state, end->ms)
-           .status());
-  ++verdict_.loaded;
+  const absl::StatusOr<std::string> path = bench_.Replay(*end->base, log.StepsOf(*end), end->ms);
+  NoteUnlessPruned(ConsumeDigest(path, *end->state, end->ms).status(), end->base->ManifestName());
+  if (path.ok()) ++verdict_.loaded;
 }
 
 void Verifier::CheckData(const backup::Contents& contents) {
@@ -190,7 +171,7 @@ void Verifier::CheckData(const backup::Contents& contents) {
     if (!full.manifest.has_value()) continue;
     for (const backup::FullPart& part : full.manifest->parts) {
       if (failure_.ok())
-        Compare(bench_.Reload(part.file, part.state), part.file, part.state, part.ms);
+        Note(Compare(bench_.Reload(part.file, part.state), part.file, part.state, part.ms));
     }
   }
   for (const backup::ShardLog& log : contents.logs) CheckLog(log);

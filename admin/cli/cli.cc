@@ -81,6 +81,9 @@ void AddOption(const Option& option, CLI::App* app) {
       std::visit([&](auto* value) { return AddValue(option, value, app); }, option.value);
   if (option.required) added->required();
   if (option.non_negative) added->check(CLI::NonNegativeNumber);
+  if (option.non_empty)
+    added->check(
+        [](const std::string& value) { return value.empty() ? "the value is empty" : ""; });
   if (option.shows_default) added->capture_default_str();
   if (option.comma_separated) added->delimiter(',');
   if (option.comma_separated && std::holds_alternative<std::string*>(option.value))

@@ -35,6 +35,7 @@ struct Option {
   bool required = false;
   std::optional<Range> range;        // For numbers.
   bool non_negative = false;         // For numbers.
+  bool non_empty = false;            // For strings, where an unset shell variable would do harm.
   bool shows_default = false;        // The help shows the initial value.
   bool comma_separated = false;      // For lists: "a,b" is two values.
   bool one_value_each = false;       // For lists: each occurrence of the option takes one value.

@@ -149,7 +149,9 @@ class StandaloneCheck {
 
   void CheckBackup() {
     const uint64_t age = Number("backup_restorable_age_seconds");
-    if (Text("backup_error").empty() && age <= kBackupAgeSecondsMax) return;
+    if (Text("backup_error").empty() && Text("backup_warning").empty() &&
+        age <= kBackupAgeSecondsMax)
+      return;
     findings_.push_back(check::BackupBehind(address_, age, Call("INFO persistence")));
   }
 

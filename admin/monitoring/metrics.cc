@@ -179,10 +179,10 @@ void AddBackup(const BackupMetrics& backup, Page* page) {
                 "Age of the last moment of this primary's shard that the backup can restore.",
                 *age);
   }
-  page->Gauge("slotmesh_backup_failing", "1 while the continuous backup has a lasting error.",
-              backup.failing);
-  page->Gauge("slotmesh_backup_spool_bytes", "Bytes of the stream that the target may still lack.",
-              backup.spool_bytes);
+  page->Gauge("slotmesh_backup_failing",
+              "1 while the continuous backup has a lasting error or a warning.", backup.failing);
+  page->Gauge("slotmesh_backup_spool_bytes",
+              "Bytes of the stream that the repository may still lack.", backup.spool_bytes);
   page->Counter("slotmesh_backup_gaps_total",
                 "Times that this primary had to interrupt its recording.", backup.gaps);
 }

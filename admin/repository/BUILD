@@ -1,5 +1,5 @@
 # The format of backups, and the plan for restoring one moment of them.
-load("//bazel:folder.bzl", "cc_folder", "cc_tests")
+load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
 load("//bazel:fuzz.bzl", "fuzz_test")
 load("//bazel:optimisation.bzl", "COLD")
 
@@ -12,15 +12,25 @@ cc_folder(
         "//node/persist",
         "//node/replication",
         "//node/resp",
+        "//node/threads",
         "//slots",
         "@absl",
         "@nlohmann_json",
+        "@zstd",
     ],
+)
+
+cc_testing(
+    name = "testing",
+    deps = [":repository"],
 )
 
 cc_tests(
     name = "unit_tests",
-    deps = [":repository"],
+    deps = [
+        ":repository",
+        ":testing",
+    ],
 )
 
 fuzz_test(

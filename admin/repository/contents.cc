@@ -1,60 +1,141 @@
 #include "admin/repository/contents.h"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
+#include "node/threads/in_parallel.h"
 #include "slots/strings.h"
 
 namespace slotmesh::backup {
+namespace {
+
+constexpr size_t kShardsListedAtOnce = 16;  // S3 sends the pages of one listing in sequence.
+
+// Without their manifests.
+absl::StatusOr<std::vector<FullBackup>> ListFullBackups(Repository& repository) {
+  const auto names = repository.List(kFullFolder);
+  if (!names.ok()) return names.status();
+  std::vector<FullBackup> fulls;
+  for (const std::string& name : *names) {
+    if (const auto ms = TimeOfName(name)) fulls.push_back({StrCat(kFullFolder, "/", name), *ms});
+  }
+  std::ranges::sort(fulls, {}, &FullBackup::started_ms);
+  return fulls;
+}
+
+absl::Status ReadFullManifest(Repository& repository, FullBackup* full) {
+  auto manifest = ReadRecord<FullManifest>(repository, ManifestName(full->folder));
+  if (absl::IsDataLoss(manifest.status())) full->fault = manifest.status();
+  if (!manifest.ok())
+    return IsFaultOfObject(manifest.status()) ? absl::OkStatus() : manifest.status();
+  full->manifest = *std::move(manifest);
+  return absl::OkStatus();
+}
+
+// A listing may miss a segment that is stored or pruned meanwhile, and show its neighbours.
+absl::StatusOr<ShardLog> ReadShardLog(const Repository& shared, const std::string& shard,
+                                      bool with_discarded) {
+  constexpr int kListingsMax = 3;
+  absl::StatusOr<Repository> repository = shared.Reopen();
+  if (!repository.ok()) return repository.status();
+  std::vector<ShardLog::Hole> earlier_holes;
+  for (int listings = 1;; ++listings) {
+    absl::StatusOr<ShardObjects> objects = ReadShardObjects(*repository, shard);
+    if (!objects.ok()) return objects.status();
+    ShardLog log(*std::move(objects), with_discarded);
+    std::vector<ShardLog::Hole> holes = log.Holes();
+    if (holes.empty() || holes == earlier_holes || listings == kListingsMax) return log;
+    earlier_holes = std::move(holes);
+  }
+}
+
+}  // namespace
+
+std::string FullBackup::cluster_id() const {
+  return manifest.has_value() && !manifest->parts.empty() ? manifest->parts.front().state.source
+                                                          : "";
+}
+
+std::vector<absl::Status> Contents::Faults() const {
+  std::vector<absl::Status> faults;
+  for (const FullBackup& full : fulls) {
+    if (!full.fault.ok()) faults.push_back(full.fault);
+  }
+  for (const ShardLog& log : logs)
+    faults.insert(faults.end(), log.faults().begin(), log.faults().end());
+  return faults;
+}
 
 std::string ManifestName(const std::string& folder_of_full_backup) {
   return folder_of_full_backup + "/manifest";
 }
 
 absl::StatusOr<Contents> ReadContents(Repository& repository, bool with_discarded) {
-  const auto fulls = repository.List(kFullFolder);
-  const auto shards = fulls.ok() ? repository.List(kShardsFolder) : fulls.status();
+  absl::StatusOr<std::vector<FullBackup>> fulls = ListFullBackups(repository);
+  auto shards = fulls.ok() ? repository.List(kShardsFolder) : fulls.status();
   if (!shards.ok()) return shards.status();
-  Contents contents;
-  for (const std::string& name : *fulls) {
-    const std::optional<int64_t> ms = TimeOfName(name);
-    if (!ms.has_value()) continue;
-    FullBackup& full = contents.fulls.emplace_back(FullBackup{StrCat(kFullFolder, "/", name), *ms});
-    const absl::StatusOr<std::string> text = repository.Get(ManifestName(full.folder));
-    if (absl::IsNotFound(text.status())) continue;
-    if (!text.ok() && !IsFaultOfObject(text.status())) return text.status();
-    if (text.ok()) full.manifest = FromJson<FullManifest>(*text);
-    if (full.manifest.has_value()) continue;
-    full.fault = text.ok() ? repository.Malformed(ManifestName(full.folder)) : text.status();
+  Contents contents{.fulls = *std::move(fulls)};
+  for (FullBackup& full : contents.fulls) {
+    if (absl::Status read = ReadFullManifest(repository, &full); !read.ok()) return read;
   }
-  std::ranges::sort(contents.fulls, {}, &FullBackup::started_ms);
-  for (const std::string& shard : *shards) {
-    if (!IsShardName(shard)) continue;
-    absl::StatusOr<ShardObjects> objects =
-        ReadShardObjects(repository, shard, &contents.log_faults);
-    if (!objects.ok()) return objects.status();
-    contents.logs.emplace_back(*std::move(objects), with_discarded);
+  std::erase_if(*shards, [](const std::string& name) { return !IsShardName(name); });
+  std::vector<absl::StatusOr<ShardLog>> logs(shards->size());
+  node::InParallel(
+      logs.size(),
+      [&](size_t i) { logs[i] = ReadShardLog(repository, (*shards)[i], with_discarded); },
+      kShardsListedAtOnce);
+  for (absl::StatusOr<ShardLog>& log : logs) {
+    if (!log.ok()) return log.status();
+    contents.logs.push_back(*std::move(log));
   }
   return contents;
 }
 
-absl::StatusOr<ClusterRecord> ReadClusterRecord(Repository& repository, int64_t ms) {
+absl::StatusOr<std::vector<std::string>> ReadClusterIds(Repository& repository) {
+  absl::StatusOr<std::vector<FullBackup>> fulls = ListFullBackups(repository);
+  const auto shards = fulls.ok() ? repository.List(kShardsFolder) : fulls.status();
+  if (!shards.ok()) return shards.status();
+  std::vector<std::string> ids;
+  if (!shards->empty() && std::ranges::count(*shards, kStandaloneShard) == 0)
+    ids.push_back(repository.Get(kSourceObject).value_or(""));
+  for (auto full = fulls->rbegin(); full != fulls->rend(); ++full) {
+    if (absl::Status read = ReadFullManifest(repository, &*full); !read.ok()) return read;
+    ids.push_back(full->cluster_id());
+    if (full->manifest.has_value()) break;
+  }
+  std::erase(ids, "");
+  return ids;
+}
+
+std::string ClusterRecordName(int64_t ms) { return StrCat(kConfigFolder, "/", ms); }
+
+absl::StatusOr<std::vector<int64_t>> ListClusterRecords(Repository& repository) {
   const auto names = repository.List(kConfigFolder);
   if (!names.ok()) return names.status();
-  std::map<int64_t, std::string> records;
+  std::vector<int64_t> times;
   for (const std::string& name : *names) {
-    if (const auto time = TimeOfName(name)) records[*time] = StrCat(kConfigFolder, "/", name);
+    if (const auto ms = TimeOfName(name)) times.push_back(*ms);
   }
-  if (records.empty()) return ClusterRecord();
+  std::ranges::sort(times);
+  return times;
+}
+
+absl::StatusOr<int64_t> FindClusterRecord(Repository& repository, int64_t ms) {
+  const absl::StatusOr<std::vector<int64_t>> times = ListClusterRecords(repository);
+  if (!times.ok()) return times.status();
+  if (times->empty()) {
+    return absl::NotFoundError(StrCat(repository.Locate(kConfigFolder),
+                                      " is missing, so no users and settings can be restored"));
+  }
   // The first record may be slightly later than the first restorable moment.
-  const auto later = records.upper_bound(ms);
-  const std::string& name = (later == records.begin() ? later : std::prev(later))->second;
-  const absl::StatusOr<std::string> text = repository.Get(name);
-  if (!text.ok()) return text.status();
-  std::optional<ClusterRecord> record = FromJson<ClusterRecord>(*text);
-  if (!record.has_value()) return repository.Malformed(name);
-  return *std::move(record);
+  const auto later = std::ranges::upper_bound(*times, ms);
+  return *(later == times->begin() ? later : std::prev(later));
+}
+
+absl::StatusOr<ClusterRecord> ReadClusterRecord(Repository& repository, int64_t ms) {
+  const absl::StatusOr<int64_t> time = FindClusterRecord(repository, ms);
+  if (!time.ok()) return time.status();
+  return ReadRecord<ClusterRecord>(repository, ClusterRecordName(*time));
 }
 
 }  // namespace slotmesh::backup

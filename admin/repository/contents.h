@@ -15,6 +15,8 @@
 namespace slotmesh::backup {
 
 struct FullBackup {
+  std::string cluster_id() const;  // Empty for a standalone server, and without a manifest.
+
   std::string folder;
   int64_t started_ms = 0;
   std::optional<FullManifest>
@@ -23,16 +25,25 @@ struct FullBackup {
 };
 
 struct Contents {
+  // The damaged objects of both kinds of backup, as far as a listing shows them.
+  std::vector<absl::Status> Faults() const;
+
   std::vector<FullBackup> fulls;  // The oldest first.
   std::vector<ShardLog> logs;
-  std::vector<absl::Status> log_faults;  // Damaged objects, which `logs` lack.
 };
 
 std::string ManifestName(const std::string& folder_of_full_backup);
 
 absl::StatusOr<Contents> ReadContents(Repository& repository, bool with_discarded = false);
 
-// The users and settings of a continuous backup at `ms`. Empty if none were recorded.
+// The ids of the clusters that have written the continuous backup and the newest full backup.
+absl::StatusOr<std::vector<std::string>> ReadClusterIds(Repository& repository);
+
+// A continuous backup has a record of the users and settings for each time at which they changed.
+std::string ClusterRecordName(int64_t ms);
+absl::StatusOr<std::vector<int64_t>> ListClusterRecords(Repository& repository);  // Sorted.
+// The time of the record that is in force at `ms`. NOT_FOUND if there is no record.
+absl::StatusOr<int64_t> FindClusterRecord(Repository& repository, int64_t ms);
 absl::StatusOr<ClusterRecord> ReadClusterRecord(Repository& repository, int64_t ms);
 
 }  // namespace slotmesh::backup

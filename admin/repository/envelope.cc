@@ -1,7 +1,12 @@
 #include "admin/repository/envelope.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
+#include "admin/repository/compression.h"
 #include "admin/store/crypto.h"
 #include "slots/strings.h"
 
@@ -9,6 +14,8 @@ namespace slotmesh::backup {
 namespace {
 
 constexpr std::string_view kMagic = "SLOTMESH";
+constexpr char kPlainFormat = 1;
+constexpr char kCompressedFormat = 2;
 constexpr size_t kFormatAt = kMagic.size();
 constexpr size_t kEncryptedAt = kFormatAt + 1;
 constexpr size_t kIdAt = kEncryptedAt + 1;
@@ -38,15 +45,29 @@ absl::Status CheckKey(std::string_view object, const std::optional<EncryptionKey
 }  // namespace
 
 absl::StatusOr<EncryptionKey> EncryptionKey::FromText(std::string_view text) {
-  const absl::string_view words =
+  absl::string_view words =
       absl::StripAsciiWhitespace(absl::StripPrefix(ToAbsl(text), "\xEF\xBB\xBF"));
+  // Random bytes may end with one that looks like white space.
+  if (words.size() < kCharactersMin && !std::ranges::all_of(words, absl::ascii_isascii))
+    words = ToAbsl(text);
   if (words.size() < kCharactersMin) {
     return absl::InvalidArgumentError(StrCat("it needs at least ", kCharactersMin,
                                              " random characters, as from: openssl rand -hex 32"));
   }
   EncryptionKey key;
   key.secret_ = Sha256({ToStd(words)});
+  const std::string with_lf = absl::StrReplaceAll(words, {{"\r\n", "\n"}});
+  key.variants_ = {Sha256({with_lf}), Sha256({absl::StrReplaceAll(with_lf, {{"\n", "\r\n"}})})};
   return key;
+}
+
+EncryptionKey EncryptionKey::VariantFor(std::string_view object) const {
+  for (const std::string& secret : variants_) {
+    EncryptionKey variant;
+    variant.secret_ = secret;
+    if (object.size() >= kEncryptedHeadBytes && CheckKey(object, variant).ok()) return variant;
+  }
+  return *this;
 }
 
 std::string EncryptionKey::Fingerprint() const {
@@ -57,11 +78,16 @@ std::string EncryptionKey::ForObject(std::string_view salt) const {
   return HmacSha256(secret_, salt);
 }
 
-std::string Envelope::Seal(std::string_view name, std::string_view content) const {
+std::string Envelope::Seal(std::string_view name, std::string_view content,
+                           Compression compression) const {
+  const std::optional<std::string> frame =
+      compression == Compression::kZstd ? Compress(content) : std::nullopt;
+  if (frame.has_value()) content = *frame;
   std::string object;
   object.reserve(kEncryptedHeadBytes + content.size() + kSha256Bytes);
   object += kMagic;
-  object += {static_cast<char>(kRepositoryFormat), static_cast<char>(key.has_value())};
+  object +=
+      {frame.has_value() ? kCompressedFormat : kPlainFormat, static_cast<char>(key.has_value())};
   object += repository_id;
   if (key.has_value()) {
     const std::string salt = RandomBytes(kSaltBytes);
@@ -88,7 +114,8 @@ absl::StatusOr<std::string> Envelope::Open(std::string_view name, std::string ob
   const size_t head = encrypted ? kEncryptedHeadBytes : kPlainHeadBytes;
   const size_t tail = encrypted ? kGcmTagBytes : kSha256Bytes;
   if (bytes.size() < head + tail) return absl::DataLossError("is truncated");
-  if (bytes[kFormatAt] != kRepositoryFormat) {
+  const bool compressed = bytes[kFormatAt] == kCompressedFormat;
+  if (!compressed && bytes[kFormatAt] != kPlainFormat) {
     return absl::FailedPreconditionError(StrCat("has the format ",
                                                 static_cast<uint8_t>(bytes[kFormatAt]) + 0,
                                                 ", which needs a later release of slotmesh"));
@@ -104,6 +131,11 @@ absl::StatusOr<std::string> Envelope::Open(std::string_view name, std::string ob
                                       : Sha256({associated, bytes.substr(head, size)}) == seal;
   if (!intact)
     return absl::DataLossError("is damaged, truncated or renamed: its checksum is wrong");
+  if (compressed) {
+    std::optional<std::string> content = Decompress(bytes.substr(head, size));
+    if (!content.has_value()) return absl::DataLossError("cannot be decompressed");
+    return *std::move(content);
+  }
   object.resize(head + size);
   object.erase(0, head);
   return object;

@@ -6,15 +6,16 @@
 #define SLOTMESH_ADMIN_REPOSITORY_ENVELOPE_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
 
 namespace slotmesh::backup {
 
-inline constexpr int kRepositoryFormat = 1;
 inline constexpr size_t kRepositoryIdBytes = 20;
 
 class EncryptionKey {
@@ -27,13 +28,19 @@ class EncryptionKey {
   // Tells a wrong key from a damaged object, and reveals nothing about the key.
   std::string Fingerprint() const;
   std::string ForObject(std::string_view salt) const;
+  // This key, or that of the same text with other line ends if `object` is encrypted with that.
+  EncryptionKey VariantFor(std::string_view object) const;
 
  private:
   std::string secret_;
+  std::vector<std::string> variants_;  // The secrets of the text with LF and with CRLF.
 };
 
+enum class Compression : uint8_t { kNone, kZstd };
+
 struct Envelope {
-  std::string Seal(std::string_view name, std::string_view content) const;
+  std::string Seal(std::string_view name, std::string_view content,
+                   Compression compression = Compression::kNone) const;
   // DATA_LOSS, or FAILED_PRECONDITION for a wrong key or a later format. An error's message
   // continues a sentence that begins with the object's name.
   absl::StatusOr<std::string> Open(std::string_view name, std::string object) const;

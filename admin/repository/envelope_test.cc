@@ -4,6 +4,7 @@
 #include <string>
 
 #include "gtest/gtest.h"
+#include "slots/strings.h"
 
 namespace slotmesh::backup {
 namespace {
@@ -31,6 +32,30 @@ TEST(EnvelopeTest, AKeyDoesNotAcceptAnObjectWithoutEncryption) {
   const Envelope keyed{id, *EncryptionKey::FromText(std::string(40, 'k'))};
   EXPECT_FALSE(keyed.Open("name", Envelope{id}.Seal("name", "forged")).ok());
   EXPECT_FALSE(EncryptionKey::FromText("short").ok());
+}
+
+TEST(EnvelopeTest, OnlyAContentThatShrinksIsCompressed) {
+  const Envelope envelope{std::string(kRepositoryIdBytes, 'r')};
+  const std::string content(100'000, 'c');
+  const std::string object = envelope.Seal("name", content, Compression::kZstd);
+  EXPECT_LT(object.size(), 200U);
+  EXPECT_EQ(envelope.Open("name", object).value_or(""), content);
+  EXPECT_EQ(envelope.Seal("name", "short", Compression::kZstd), envelope.Seal("name", "short"));
+}
+
+TEST(EnvelopeTest, AKeyFitsWithEitherLineEndAndMayBeRawBytes) {
+  const std::string line(40, 'k');
+  for (const char* const sealed_with : {"\n", "\r\n"}) {
+    Envelope envelope{std::string(kRepositoryIdBytes, 'r'),
+                      *EncryptionKey::FromText(StrCat(line, sealed_with, line))};
+    const std::string object = envelope.Seal("name", "content");
+    for (const char* const end : {"\n", "\r\n"}) {
+      envelope.key = EncryptionKey::FromText(StrCat(line, end, line, end))->VariantFor(object);
+      EXPECT_TRUE(envelope.Open("name", object).ok());
+    }
+  }
+  EXPECT_TRUE(EncryptionKey::FromText(std::string(31, '\xF0') + "\n").ok());
+  EXPECT_FALSE(EncryptionKey::FromText(std::string(31, 'k') + "\n").ok());
 }
 
 }  // namespace

@@ -24,11 +24,11 @@ struct Mark {
 
   std::string shard;
   RunId run;
-  int64_t ms = 0;  // Never less than that of an earlier mark.
+  int64_t ms = 0;  // Never less than that of an earlier mark of the run.
   // These three let a replica take over the recording.
-  uint64_t stored = 0;        // The target has the stream up to this offset.
-  int64_t restorable_ms = 0;  // The last moment that the target can restore. 0: none is known.
-  int64_t base_ms = 0;        // The time of the newest base in the target. 0: it has none yet.
+  uint64_t stored = 0;        // The repository has the stream up to this offset.
+  int64_t restorable_ms = 0;  // The last moment that the repository can restore. 0: none is known.
+  int64_t base_ms = 0;        // The time of the newest base in the repository. 0: it has none yet.
   std::string state = {};     // A ShardState as JSON, or empty.
   bool repeats = false;       // `state` is only for replicas that have missed its announcement.
 };

@@ -18,6 +18,7 @@ constexpr size_t kPieceNumbers = kBaseNumbers + 1;
 // Empty unless `name` consists of numbers between dashes. The sum of two of them cannot overflow.
 std::vector<int64_t> NumbersOf(std::string_view name) {
   std::vector<int64_t> numbers;
+  numbers.reserve(kSegmentNumbers);
   for (const absl::string_view part : absl::StrSplit(ToAbsl(name), '-')) {
     const std::optional<int64_t> number = node::ParseInt64(ToStd(part));
     if (!number.has_value() || *number > INT64_MAX / 2) return {};

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace slotmesh::backup {
 
@@ -18,15 +19,18 @@ inline constexpr char kShardsFolder[] = "shards";
 inline constexpr char kConfigFolder[] = "config";
 inline constexpr char kStandaloneShard[] = "standalone";
 
-// A run is the part of a shard's stream that one primary has recorded without a break. A later run
-// of a shard compares greater, even if the clocks differ.
+// A run is the part of a shard's stream that one primary has recorded without a break. If two runs
+// of a shard have recorded a moment, the greater one counts.
 struct RunId {
   static std::optional<RunId> Parse(std::string_view text);
   std::string Text() const;
 
-  uint64_t generation = 0;  // Of the ledger.
-  uint64_t epoch = 0;       // Of the shard.
-  int64_t start_ms = 0;     // The time of its first mark.
+  std::pair<uint64_t, uint64_t> rank() const { return {generation, epoch}; }
+
+  // The ledger's generation and the shard's epoch, or more if that is needed to outrank a run.
+  uint64_t generation = 0;
+  uint64_t epoch = 0;
+  int64_t start_ms = 0;  // The time of its first mark.
 
   friend auto operator<=>(const RunId&, const RunId&) = default;
 };

@@ -59,6 +59,8 @@ void Fields(Visit& visit, ShardState& x) {
   visit("skew_ms", x.skew_ms);
   visit("fork", x.fork);
   visit("resumes", x.resumes);
+  visit("resumed", x.resumed, /*may_lack=*/true);
+  visit("clock_step_ms", x.clock_step_ms, /*may_lack=*/true);
 }
 
 template <typename Visit>
@@ -177,7 +179,7 @@ struct JsonWriter {
       return value;
     } else {
       Json object;
-      const auto visit = [&object](const char* name, const auto& field) {
+      const auto visit = [&object](const char* name, const auto& field, bool /*may_lack*/ = false) {
         object[name] = Of(field);
       };
       Fields(visit, const_cast<T&>(value));
@@ -238,9 +240,9 @@ struct JsonReader {
       return true;
     } else {
       bool ok = true;
-      const auto visit = [&](const char* name, auto& field) {
+      const auto visit = [&](const char* name, auto& field, bool may_lack = false) {
         const auto found = json.find(name);
-        ok = ok && found != json.end() && Read(*found, field);
+        ok = ok && (found == json.end() ? may_lack : Read(*found, field));
       };
       Fields(visit, value);
       return ok && IsValid(std::as_const(value));

@@ -36,11 +36,14 @@ struct ShardState {
   std::vector<slots::WholeDatabase> databases;  // Among `slots`.
   int ordinary_databases = 0;
   int64_t skew_ms = 0;  // How far another primary's clock is off, to about a second.
-  // After a failover, the last mark of the earlier run that this run continues.
+  // The last mark of the earlier run whose stream this run continues, as after a failover.
   std::optional<Position> fork;
-  // The run began when its primary restarted. The earlier run's log is complete, and the shard took
-  // no write in between.
+  // The run began when its primary restarted. The shard took no write after the earlier run.
   bool resumes = false;
+  // With `resumes`, the earlier run's last mark. Format 1 does not name it.
+  std::optional<Position> resumed;
+  // The wall clock jumped by this much, in either direction, just before the run.
+  std::optional<int64_t> clock_step_ms;
 
   friend bool operator==(const ShardState&, const ShardState&) = default;
 };

@@ -1,5 +1,6 @@
 #include "admin/repository/repository.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "admin/repository/names.h"
@@ -19,6 +20,20 @@ absl::StatusOr<std::optional<EncryptionKey>> ReadKey(const std::string& path) {
       StrCat("cannot use the key file ", path, ": ", key.status().message()));
 }
 
+// The folders that hold objects. Those with small objects come first.
+absl::StatusOr<std::vector<std::string>> ObjectFolders(ObjectStore& store) {
+  const auto fulls = store.List(kFullFolder);
+  const auto shards = fulls.ok() ? store.List(kShardsFolder) : fulls.status();
+  if (!shards.ok()) return shards.status();
+  std::vector<std::string> folders = {kConfigFolder};
+  for (const std::string& shard : *shards) {
+    const ShardFolders own(shard);
+    folders.insert(folders.end(), {own.bases, own.log});
+  }
+  for (const std::string& full : *fulls) folders.push_back(StrCat(kFullFolder, "/", full));
+  return folders;
+}
+
 }  // namespace
 
 absl::StatusOr<Repository> Repository::Open(const RepositoryOptions& options,
@@ -26,22 +41,66 @@ absl::StatusOr<Repository> Repository::Open(const RepositoryOptions& options,
                                             const std::string& new_id) {
   const auto key = ReadKey(options.key_file);
   if (!key.ok()) return key.status();
-  absl::StatusOr<std::unique_ptr<ObjectStore>> store = OpenStore(options.store, environment);
+  return OpenIn([store = options.store, environment] { return OpenStore(store, environment); },
+                *key, new_id);
+}
+
+absl::StatusOr<Repository> Repository::OpenIn(StoreOpener open_store,
+                                              const std::optional<EncryptionKey>& key,
+                                              const std::string& new_id) {
+  absl::StatusOr<std::unique_ptr<ObjectStore>> store = open_store();
   if (!store.ok()) return store.status();
-  const absl::StatusOr<std::string> head = (*store)->Get(kRepositoryObject);
-  if (absl::IsNotFound(head.status())) {
-    if (new_id.empty()) return absl::NotFoundError((*store)->Locate("") + " has no backup");
-    Repository created(*std::move(store), {new_id, *key});
-    const absl::Status written = created.Put(kRepositoryObject, "");
-    if (!written.ok()) return written;
-    return created;
+  Repository repository(std::move(open_store), *std::move(store), {new_id, key});
+  const absl::Status head = repository.AdoptIdOf(kRepositoryObject);
+  if (head.ok()) return repository;
+  // A flipped bit may also look like another key or format.
+  if (!IsFaultOfObject(head) && !absl::IsFailedPrecondition(head)) return head;
+  const absl::Status other = repository.AdoptIdOfAnyObject();
+  const bool empty = absl::IsNotFound(head) && absl::IsNotFound(other);
+  if (!other.ok() && !empty) return absl::IsNotFound(head) ? other : head;
+  if (empty && new_id.empty()) return other;
+  if (new_id.empty()) return repository;
+  if (absl::IsFailedPrecondition(head)) return head;  // A later release may have written it.
+  if (absl::Status written = repository.Put(kRepositoryObject, ""); !written.ok()) return written;
+  return repository;
+}
+
+absl::StatusOr<Repository> Repository::Reopen() const {
+  absl::StatusOr<std::unique_ptr<ObjectStore>> store = open_store_();
+  if (!store.ok()) return store.status();
+  return Repository(open_store_, *std::move(store), envelope_);
+}
+
+absl::Status Repository::AdoptIdOf(const std::string& name) {
+  absl::StatusOr<std::string> object = store_->Get(name);
+  if (!object.ok()) return object.status();
+  Envelope envelope{std::string(Envelope::RepositoryOf(*object))};
+  if (envelope_.key.has_value()) envelope.key = envelope_.key->VariantFor(*object);
+  const absl::Status fits = envelope.Open(name, *std::move(object)).status();
+  if (!fits.ok()) return {fits.code(), StrCat(Locate(name), " ", fits.message())};
+  envelope_ = std::move(envelope);
+  return absl::OkStatus();
+}
+
+absl::Status Repository::AdoptIdOfAnyObject() {
+  constexpr int kFaultsMax = 8;
+  if (AdoptIdOf(kSourceObject).ok()) return absl::OkStatus();
+  const auto folders = ObjectFolders(*store_);
+  if (!folders.ok()) return folders.status();
+  absl::Status status = absl::NotFoundError(Locate("") + " has no backup");
+  int faults = 0;
+  for (const std::string& folder : *folders) {
+    const auto names = List(folder);
+    if (!names.ok()) return names.status();
+    const auto name = std::ranges::find_if(
+        *names, [](const std::string& one) { return TimeOfName(one).has_value(); });
+    if (name == names->end()) continue;
+    absl::Status adopted = AdoptIdOf(StrCat(folder, "/", *name));
+    if (absl::IsNotFound(adopted)) continue;
+    if (!absl::IsDataLoss(adopted) || ++faults == kFaultsMax) return adopted;
+    status = adopted;
   }
-  if (!head.ok()) return head.status();
-  const Envelope envelope{std::string(Envelope::RepositoryOf(*head)), *key};
-  const absl::Status fits = envelope.Open(kRepositoryObject, *head).status();
-  if (fits.ok()) return Repository(*std::move(store), envelope);
-  return absl::Status(fits.code(),
-                      StrCat((*store)->Locate(kRepositoryObject), " ", fits.message()));
+  return status;
 }
 
 absl::StatusOr<std::string> Repository::Get(const std::string& name) {

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "admin/repository/compression.h"
 #include "admin/repository/envelope.h"
 #include "admin/repository/marks.h"
 #include "admin/repository/names.h"
@@ -29,6 +30,8 @@ void CheckParsers(std::string_view text) {
   CheckRecord<FullManifest>(text);
   CheckRecord<BaseManifest>(text);
   CheckRecord<Layout>(text);
+  Decompress(text);
+  if (const auto frame = Compress(text)) CHECK(Decompress(*frame) == text);
   if (const auto segment = Segment::Parse(text)) CHECK(Segment::Parse(segment->Name()) == segment);
   if (const auto base = BaseName::Parse(text)) CHECK(BaseName::Parse(base->Name()) == base);
   if (const auto mark = Mark::Parse(text)) CHECK(Mark::Parse(mark->Text()).has_value());

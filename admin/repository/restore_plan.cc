@@ -140,7 +140,7 @@ std::vector<TimeRange> RestorableRanges(absl::Span<const ShardLog> logs) {
   std::ranges::sort(times);
   std::vector<TimeRange> ranges;
   for (size_t i = 0; i + 1 < times.size(); ++i) {
-    if (times[i] == times[i + 1] || CutsAt(logs, times[i]).empty()) continue;
+    if (times[i] == times[i + 1] || !PlanRestore(logs, times[i]).ok()) continue;
     if (ranges.empty() || ranges.back().last_ms + 1 < times[i]) ranges.push_back({times[i]});
     ranges.back().last_ms = times[i + 1] - 1;
   }

@@ -24,7 +24,7 @@ struct TimeRange {
   friend bool operator==(const TimeRange&, const TimeRange&) = default;
 };
 
-// The moments that every shard with a slot has recorded. Sorted.
+// The moments for which PlanRestore() succeeds. Sorted.
 std::vector<TimeRange> RestorableRanges(absl::Span<const ShardLog> logs);
 
 // It points into the logs.

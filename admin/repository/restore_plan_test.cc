@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "admin/repository/retention.h"
 #include "gtest/gtest.h"
 
 namespace slotmesh::backup {
@@ -127,7 +126,8 @@ TEST(RestorePlanTest, ASlotThatNoLogHasIsAnError) {
 TEST(RestorePlanTest, NoMomentFromTheHorizonOnNeedsWhatPruningRemoves) {
   for (const ShardLog& log : MovingCluster(1).Logs()) {
     for (int64_t horizon = 0; horizon < MovingCluster::kTicks; horizon += 7) {
-      const Position needed = OldestNeeded(log, horizon).value_or(Position());
+      const auto [run, offset] = *log.NeededOffsets(horizon).begin();
+      const Position needed{run, offset};
       EXPECT_TRUE(horizon < 100 + 2 * MovingCluster::kSkewMax || needed.offset > 0) << horizon;
       for (int64_t ms = horizon; ms <= log.last_ms(); ++ms) {
         const std::optional<ShardLog::Cut> cut = log.Find(ms);

@@ -1,6 +1,7 @@
 #include "admin/repository/shard_log.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <utility>
 
@@ -8,22 +9,6 @@
 
 namespace slotmesh::backup {
 namespace {
-
-// Reads one object into *record. Returns false after it has appended the object's fault.
-template <typename Record>
-absl::StatusOr<bool> ReadRecord(Repository& repository, const std::string& name, Record* record,
-                                std::vector<absl::Status>* faults) {
-  const absl::StatusOr<std::string> text = repository.Get(name);
-  if (!text.ok() && !IsFaultOfObject(text.status())) return text.status();
-  std::optional<Record> parsed = text.ok() ? FromJson<Record>(*text) : std::nullopt;
-  if (parsed.has_value()) {
-    *record = *std::move(parsed);
-    return true;
-  }
-  faults->push_back(text.ok() ? repository.Malformed(name)
-                              : absl::DataLossError(text.status().message()));
-  return false;
-}
 
 // The number of items for which `before` holds. REQUIRES: they come first.
 template <typename Items, typename Before>
@@ -34,40 +19,11 @@ size_t CountWhile(const Items& items, Before before) {
 
 }  // namespace
 
-absl::StatusOr<ShardObjects> ReadShardObjects(Repository& repository, const std::string& shard,
-                                              std::vector<absl::Status>* faults) {
-  const ShardFolders folders(shard);
-  ShardObjects objects{.shard = shard};
-  const auto bases = repository.List(folders.bases);
-  const auto segments = bases.ok() ? repository.List(folders.log) : bases.status();
-  if (!segments.ok()) return segments.status();
-  for (const std::string& name : *bases) {
-    const std::optional<BaseName> parsed = BaseName::Parse(name);
-    if (!parsed.has_value()) continue;
-    Base base{.name = *parsed};
-    const auto read =
-        ReadRecord(repository, StrCat(folders.bases, "/", name), &base.manifest, faults);
-    if (!read.ok()) return read.status();
-    if (*read) objects.bases.push_back(std::move(base));
-  }
-  for (const std::string& name : *segments) {
-    const std::optional<Segment> segment = Segment::Parse(name);
-    if (!segment.has_value()) continue;
-    if (segment->has_states) {
-      ShardObjects::States states{.run = segment->run};
-      const auto read =
-          ReadRecord(repository, StrCat(folders.states, "/", name), &states.changes, faults);
-      if (!read.ok()) return read.status();
-      if (!*read) continue;
-      objects.states.push_back(std::move(states));
-    }
-    objects.segments.push_back(*segment);
-  }
-  return objects;
-}
-
 ShardLog::ShardLog(ShardObjects objects, bool with_discarded)
-    : shard_(std::move(objects.shard)), with_discarded_(with_discarded) {
+    : shard_(std::move(objects.shard)),
+      with_discarded_(with_discarded),
+      faults_(std::move(objects.faults)),
+      damaged_ms_(objects.damaged_ms) {
   std::map<RunId, Run> runs;
   std::ranges::sort(objects.segments);
   for (const Segment& segment : objects.segments) {
@@ -98,42 +54,116 @@ ShardLog::ShardLog(ShardObjects objects, bool with_discarded)
     runs_.push_back(std::move(run));
   }
   LinkRuns();
+  AssignMoments(SplitIntoLineages());
+}
+
+std::optional<size_t> ShardLog::IndexOf(const RunId& id) const {
+  const size_t index = CountWhile(runs_, [&id](const Run& one) { return one.id < id; });
+  return index < runs_.size() && runs_[index].id == id ? std::optional(index) : std::nullopt;
 }
 
 void ShardLog::LinkRuns() {
-  // The runs between this one and the last run that was visited are discarded.
-  size_t continued = runs_.size();
-  for (size_t i = runs_.size(); i-- > 0;) {
-    Run& run = runs_[i];
-    run.discarded = i > continued;
-    const ShardState* const state = run.states.empty() ? nullptr : &run.states.front().state;
-    if (state != nullptr && state->fork.has_value()) {
-      const size_t parent =
-          CountWhile(runs_, [&](const Run& one) { return one.id < state->fork->run; });
-      if (parent < i && runs_[parent].id == state->fork->run) run.parent = parent;
-      run.fork = state->fork->offset;
-    }
-    if (run.discarded) continue;
-    continued = run.parent.value_or(runs_.size());
-    if (run.parent.has_value()) runs_[*run.parent].limit = run.fork;
-    if (state != nullptr && state->resumes && i > 0) runs_[i - 1].resumed = true;
+  for (Run& run : runs_) {
+    const std::optional<Position> fork =
+        run.states.empty() ? std::nullopt : run.states.front().state.fork;
+    if (!fork.has_value() || fork->run >= run.id) continue;
+    run.parent = IndexOf(fork->run);
+    run.fork = fork->offset;
   }
 }
 
+std::vector<std::vector<size_t>> ShardLog::SplitIntoLineages() {
+  std::vector<std::vector<size_t>> lineages;
+  std::vector<bool> taken(runs_.size());
+  for (size_t last = runs_.size(); last-- > 0;) {
+    if (taken[last]) continue;
+    std::vector<size_t>& lineage = lineages.emplace_back();
+    std::optional<size_t> next = last;
+    for (; next.has_value() && !taken[*next]; next = runs_[*next].parent) {
+      taken[*next] = true;
+      if (!lineage.empty()) runs_[*next].limit = runs_[lineage.back()].fork;
+      lineage.push_back(*next);
+    }
+    for (const size_t run : lineage) runs_[run].discarded = next.has_value();
+  }
+  return lineages;
+}
+
+void ShardLog::AssignMoments(const std::vector<std::vector<size_t>>& lineages) {
+  for (const std::vector<size_t>& lineage : lineages) {
+    const RunId& greatest = runs_.back().id;
+    for (const size_t run : lineage) {
+      // Only an unrelated run of equal rank may outlast the greatest one, which then was a copy.
+      // The later times of any other run are those of a wrong clock or of a deposed primary.
+      const RunId& id = runs_[run].id;
+      const bool may_outlast =
+          id == greatest || (&lineage != lineages.data() && id.rank() == greatest.rank());
+      if (!runs_[run].discarded) Claim(run, may_outlast ? INT64_MAX : greatest.start_ms - 1);
+    }
+  }
+  for (size_t i = 1; i < tenures_.size(); ++i) {
+    const Run& later = runs_[tenures_[i].run];
+    if (tenures_[i].first_ms == later.id.start_ms && Adjoins(runs_[tenures_[i - 1].run], later))
+      tenures_[i - 1].last_ms = later.id.start_ms - 1;
+  }
+  for (const std::vector<size_t>& lineage : lineages) {
+    const bool unused = std::ranges::none_of(tenures_, [&lineage](const Tenure& one) {
+      return std::ranges::binary_search(lineage, one.run, std::greater());
+    });
+    for (const size_t run : lineage) runs_[run].discarded = unused;
+  }
+  if (!with_discarded_) return;
+  const std::vector<Tenure> chosen = std::exchange(tenures_, {});
+  for (size_t run = runs_.size(); run-- > 0;) {
+    if (runs_[run].discarded) Claim(run, INT64_MAX);
+  }
+  for (const Tenure& tenure : chosen) ClaimFree(tenure);
+}
+
+void ShardLog::Claim(size_t run, int64_t until_ms) {
+  const std::vector<Segment>& segments = runs_[run].segments;
+  const size_t kept =
+      CountWhile(segments, [&](const Segment& one) { return one.begin < runs_[run].limit; });
+  if (kept > 0)
+    ClaimFree({runs_[run].id.start_ms, std::min(segments[kept - 1].last_ms, until_ms), run});
+}
+
+void ShardLog::ClaimFree(Tenure wanted) {
+  auto next = std::ranges::lower_bound(tenures_, wanted.first_ms, {}, &Tenure::last_ms);
+  for (; wanted.first_ms <= wanted.last_ms; wanted.first_ms = (next++)->last_ms + 1) {
+    const int64_t free_ms =
+        next == tenures_.end() ? wanted.last_ms : std::min(wanted.last_ms, next->first_ms - 1);
+    if (wanted.first_ms <= free_ms)
+      next = tenures_.insert(next, {wanted.first_ms, free_ms, wanted.run});
+  }
+}
+
+bool ShardLog::Adjoins(const Run& earlier, const Run& later) {
+  if (later.states.empty()) return false;
+  const ShardState& state = later.states.front().state;
+  const Position end{earlier.id, earlier.segments.back().end};
+  if (state.clock_step_ms.has_value()) return false;
+  if (state.fork.has_value()) return state.fork->run == end.run && state.fork->offset <= end.offset;
+  return state.resumes && state.resumed.value_or(end) == end;
+}
+
+const ShardLog::Tenure* ShardLog::TenureAt(int64_t ms) const {
+  const auto tenure = std::ranges::lower_bound(tenures_, ms, {}, &Tenure::last_ms);
+  return tenure != tenures_.end() && tenure->first_ms <= ms ? &*tenure : nullptr;
+}
+
 std::optional<ShardLog::Place> ShardLog::Locate(int64_t ms) const {
-  const auto run = std::find_if(runs_.rbegin(), runs_.rend(), [&](const Run& one) {
-    return one.id.start_ms <= ms && (with_discarded_ || !one.discarded);
-  });
-  if (run == runs_.rend()) return std::nullopt;
+  const Tenure* const tenure = TenureAt(ms);
+  if (tenure == nullptr) return std::nullopt;
+  const Run* const run = &runs_[tenure->run];
   const uint64_t limit = LimitOf(*run);
   const std::vector<Segment>& segments = run->segments;
   const size_t next = CountWhile(
       segments, [&](const Segment& one) { return one.first_ms <= ms && one.begin < limit; });
   if (next == 0) return std::nullopt;
   const Segment& segment = segments[next - 1];
-  const bool continues =
-      next < segments.size() ? segments[next].begin <= segment.end : run->resumed;
-  if (ms > segment.last_ms && !continues && segment.end < run->limit) return std::nullopt;
+  const bool before_hole = next < segments.size() && segments[next].begin > segment.end;
+  if (ms > segment.last_ms && before_hole && segment.end < run->limit) return std::nullopt;
   uint64_t offset = ms >= segment.last_ms ? segment.end : segment.begin;
   const size_t states =
       CountWhile(run->states, [ms](const StateChange& one) { return one.ms <= ms; });
@@ -142,7 +172,7 @@ std::optional<ShardLog::Place> ShardLog::Locate(int64_t ms) const {
     if (std::ranges::binary_search(run->marked, run->states[i].offset))
       offset = run->states[i].offset;
   }
-  return Place{static_cast<size_t>(runs_.rend() - run) - 1, next - 1, std::min(offset, limit)};
+  return Place{tenure->run, next - 1, std::min(offset, limit)};
 }
 
 std::optional<ShardLog::Place> ShardLog::PlaceOf(size_t run, uint64_t offset) const {
@@ -164,7 +194,7 @@ const Base* ShardLog::WalkToBase(Place place, uint64_t limit, std::vector<Step>*
     const bool found = base != run.bases.rend();
     const uint64_t from = found ? base->name.position.offset : span_begin;
     for (size_t i = place.segment + 1; steps != nullptr && i-- > 0 && run.segments[i].end > from;) {
-      steps->push_back({run.segments[i], limit});
+      steps->push_back({run.segments[i], limit, /*precedes_cut=*/true});
     }
     if (found && steps != nullptr) std::ranges::reverse(*steps);
     if (found) return &*base;
@@ -185,40 +215,50 @@ std::optional<ShardLog::Cut> ShardLog::Find(int64_t ms) const {
       run.states, [&](const StateChange& one) { return one.ms <= ms && one.offset <= limit; });
   const Base* const base = WalkToBase(*place, limit, nullptr);
   if (base == nullptr || states == 0) return std::nullopt;
-  return Cut{ms, base, &run.states[states - 1].state};
+  // A state from before a hole may have changed within it.
+  if (run.states[states - 1].offset < run.span_begin[place->segment]) return std::nullopt;
+  return Cut{ms, base, &run.states[states - 1].state, run.id};
 }
 
 std::vector<ShardLog::Step> ShardLog::StepsOf(const Cut& cut) const {
   std::vector<Step> steps;
   if (const auto place = Locate(cut.ms)) WalkToBase(*place, LimitOf(runs_[place->run]), &steps);
+  for (Step& step : steps) step.precedes_cut = step.segment.run != cut.run;
   return steps;
 }
 
 const Base* ShardLog::StepsTo(const Base& base, std::vector<Step>* steps) const {
   const Position& end = base.name.position;
-  const size_t run = CountWhile(runs_, [&](const Run& one) { return one.id < end.run; });
+  const std::optional<size_t> run = IndexOf(end.run);
   // The bytes behind a fork may be those of the next run.
-  if (run == runs_.size() || end.offset > runs_[run].limit) return nullptr;
-  const std::optional<Place> place = PlaceOf(run, end.offset);
+  if (!run.has_value() || end.offset > runs_[*run].limit) return nullptr;
+  const std::optional<Place> place = PlaceOf(*run, end.offset);
   if (!place.has_value() || end.offset == 0) return nullptr;
   return WalkToBase({place->run, place->segment, end.offset - 1}, end.offset, steps);
 }
 
 void ShardLog::ForEachStateBefore(int64_t ms,
                                   absl::FunctionRef<bool(const StateChange&)> visit) const {
-  for (auto run = runs_.rbegin(); run != runs_.rend(); ++run) {
-    if (run->discarded && !with_discarded_) continue;
-    for (auto change = run->states.rbegin(); change != run->states.rend(); ++change) {
-      if (change->ms <= ms && change->offset <= LimitOf(*run) && !visit(*change)) return;
+  for (size_t t = CountWhile(tenures_, [ms](const Tenure& one) { return one.first_ms <= ms; });
+       t-- > 0;) {
+    const Run& run = runs_[tenures_[t].run];
+    const int64_t until_ms = std::min(ms, tenures_[t].last_ms);
+    size_t i = CountWhile(run.states, [&](const StateChange& one) {
+      return one.ms <= until_ms && one.offset <= LimitOf(run);
+    });
+    while (i-- > 0) {
+      if (!visit(run.states[i])) return;
+      if (run.states[i].ms < tenures_[t].first_ms) break;
     }
   }
 }
 
 std::vector<int64_t> ShardLog::Breakpoints() const {
   std::vector<int64_t> times;
+  for (const Tenure& tenure : tenures_)
+    times.insert(times.end(), {tenure.first_ms, tenure.last_ms + 1});
   for (size_t r = 0; r < runs_.size(); ++r) {
     const Run& run = runs_[r];
-    times.push_back(run.id.start_ms);
     for (const StateChange& change : run.states) times.push_back(change.ms);
     for (size_t i = 0; i < run.segments.size(); ++i) {
       const Segment& segment = run.segments[i];
@@ -237,9 +277,14 @@ std::vector<int64_t> ShardLog::Breakpoints() const {
 }
 
 int64_t ShardLog::last_ms() const {
-  int64_t last = 0;
-  for (const Run& run : runs_) last = std::max(last, run.segments.back().last_ms);
-  return last;
+  return std::max(damaged_ms_, tenures_.empty() ? 0 : tenures_.back().last_ms);
+}
+
+int64_t ShardLog::LastRestorable() const {
+  const std::vector<int64_t> times = Breakpoints();
+  const auto after = std::find_if(times.rbegin(), times.rend(),
+                                  [this](int64_t ms) { return Find(ms - 1).has_value(); });
+  return after == times.rend() ? 0 : *after - 1;
 }
 
 std::vector<const Base*> ShardLog::Bases() const {
@@ -266,6 +311,13 @@ std::vector<ShardLog::Discarded> ShardLog::DiscardedWrites() const {
 std::vector<ShardLog::Hole> ShardLog::Holes() const {
   std::vector<Hole> holes;
   for (const Run& run : runs_) {
+    const std::optional<Position> end =
+        run.states.empty() ? std::nullopt : run.states.front().state.resumed;
+    const std::optional<size_t> earlier = end.has_value() ? IndexOf(end->run) : std::nullopt;
+    if (end.has_value() && earlier.has_value() && !run.discarded) {
+      const Segment& last = runs_[*earlier].segments.back();
+      if (last.end < end->offset) holes.push_back({last, run.segments.front()});
+    }
     for (size_t i = 1; i < run.segments.size(); ++i) {
       const Segment& before = run.segments[i - 1];
       const bool needed = !run.discarded && before.end < run.limit;
@@ -273,6 +325,71 @@ std::vector<ShardLog::Hole> ShardLog::Holes() const {
     }
   }
   return holes;
+}
+
+ShardLog::RunSummary ShardLog::Summarize(const RunId& id) const {
+  RunSummary summary{id, id.start_ms};
+  std::optional<size_t> run = IndexOf(id);
+  if (run.has_value()) summary.last_ms = runs_[*run].segments.back().last_ms;
+  for (; run.has_value(); run = runs_[*run].parent)
+    summary.lineage_start_ms = std::min(summary.lineage_start_ms, runs_[*run].id.start_ms);
+  return summary;
+}
+
+std::optional<RunId> ShardLog::RivalOf(const RunId& id) const {
+  if (tenures_.empty() || runs_.back().id < id) return std::nullopt;
+  const RunId& rival = runs_.back().id > id ? runs_.back().id : runs_[tenures_.back().run].id;
+  return rival == id ? std::nullopt : std::optional(rival);
+}
+
+std::optional<int64_t> ShardLog::MomentBefore(int64_t recorded_ms) const {
+  constexpr int64_t kSegmentMillisMax = 60'000;  // Twice the longest backup-upload-interval.
+  // A run that follows a greater one was recorded before it, by a clock that was ahead.
+  std::vector<Tenure> in_order;
+  for (const Tenure& tenure : tenures_) {
+    if (in_order.empty() || in_order.back().run <= tenure.run) in_order.push_back(tenure);
+  }
+  int64_t ms = in_order.empty() ? 0 : in_order.back().last_ms;
+  for (auto tenure = in_order.rbegin(); tenure != in_order.rend(); ++tenure) {
+    const std::vector<Segment>& segments = runs_[tenure->run].segments;
+    size_t i =
+        CountWhile(segments, [&](const Segment& one) { return one.last_ms <= tenure->last_ms; });
+    while (i-- > 0 && segments[i].last_ms >= tenure->first_ms) {
+      if (ms - segments[i].last_ms <= kSegmentMillisMax) recorded_ms -= ms - segments[i].last_ms;
+      ms = segments[i].last_ms;
+      if (recorded_ms <= 0) return ms;
+    }
+  }
+  return std::nullopt;
+}
+
+std::map<RunId, uint64_t> ShardLog::NeededOffsets(int64_t horizon_ms) const {
+  std::map<RunId, uint64_t> needed;
+  for (const Run& run : runs_) needed[run.id] = UINT64_MAX;
+  const auto keep = [&needed](const Position& from) {
+    needed[from.run] = std::min(needed[from.run], from.offset);
+  };
+  const Tenure* const at_horizon = TenureAt(horizon_ms);
+  for (size_t r = 0; r < runs_.size(); ++r) {
+    const Run& run = runs_[r];
+    // A greater run was recorded later, even if a wrong clock says otherwise.
+    const bool later = at_horizon != nullptr && r > at_horizon->run;
+    if (run.segments.back().last_ms < horizon_ms && (at_horizon == nullptr || r < at_horizon->run))
+      continue;
+    const size_t begun = CountWhile(run.segments, [&](const Segment& one) {
+      return !later && one.first_ms <= horizon_ms && one.begin < run.limit;
+    });
+    const size_t first = std::max<size_t>(begun, 1) - 1;
+    const Place place{r, first, run.segments[first].begin};
+    keep({run.id, begun == 0 ? 0 : place.offset});
+    const Base* const base = WalkToBase(place, UINT64_MAX, nullptr);
+    if (base == nullptr) continue;
+    keep(base->name.position);
+    std::optional<size_t> on = r;
+    for (; on.has_value() && runs_[*on].id != base->name.position.run; on = runs_[*on].parent)
+      keep({runs_[*on].id, 0});
+  }
+  return needed;
 }
 
 absl::Status HoleError(const ShardLog& log, const ShardLog::Hole& hole) {

@@ -1,13 +1,16 @@
 // The recorded history of one shard. It finds the base and the segments that give the shard's data
-// at a moment.
+// at a moment. Restores, listings, pruning and the nodes' audits all ask it (SAFETY 49).
 //
-// After a failover, the old primary may have recorded writes that its successor never had. The log
-// ends the old run at the fork, unless it is built `with_discarded`. Immutable. A look-up takes
-// time logarithmic in the number of segments. Times are Unix milliseconds.
+// A *lineage* is a run with the runs whose stream it continues. Each moment belongs to one run,
+// and the lineage of the greatest run chooses first. A lineage that forks off a chosen one is
+// discarded, and so are a run's writes behind the fork of its successor. A log that is built
+// `with_discarded` has both. Immutable. A look-up takes time logarithmic in the number of segments.
+// Times are Unix milliseconds.
 #ifndef SLOTMESH_ADMIN_REPOSITORY_SHARD_LOG_H_
 #define SLOTMESH_ADMIN_REPOSITORY_SHARD_LOG_H_
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -16,32 +19,9 @@
 #include "absl/status/statusor.h"
 #include "admin/repository/names.h"
 #include "admin/repository/records.h"
-#include "admin/repository/repository.h"
+#include "admin/repository/shard_objects.h"
 
 namespace slotmesh::backup {
-
-struct Base {
-  BaseName name;
-  BaseManifest manifest;
-};
-
-// Segments may overlap, because several copies of a shard may upload the same bytes.
-struct ShardObjects {
-  struct States {
-    RunId run;
-    std::vector<StateChange> changes;
-  };
-
-  std::string shard;
-  std::vector<Segment> segments = {};
-  std::vector<Base> bases = {};
-  std::vector<States> states = {};
-};
-
-// Lists a shard, and reads its small objects. Leaves out a damaged one with the segment that needs
-// it, and appends its error to *faults.
-absl::StatusOr<ShardObjects> ReadShardObjects(Repository& repository, const std::string& shard,
-                                              std::vector<absl::Status>* faults);
 
 class ShardLog {
  public:
@@ -50,22 +30,32 @@ class ShardLog {
     int64_t ms = 0;
     const Base* base = nullptr;
     const ShardState* state = nullptr;
+    RunId run;
   };
   // A replay uses the segment up to the offset `limit`.
   struct Step {
     Segment segment;
     uint64_t limit = 0;
+    // All these bytes precede the cut, even if a wrong clock has given their marks later times.
+    bool precedes_cut = false;
   };
-  // Writes that a failover has discarded.
+  // Writes that a failover has discarded, or that a copy of the shard has recorded.
   struct Discarded {
     int64_t from_ms = 0;
     int64_t to_ms = 0;
     uint64_t bytes = 0;
   };
-  // Two segments of a run between which bytes are missing.
+  // Two segments between which bytes are missing, within a run or before a restart.
   struct Hole {
     Segment before;
     Segment after;
+
+    friend bool operator==(const Hole&, const Hole&) = default;
+  };
+  struct RunSummary {
+    RunId id;
+    int64_t lineage_start_ms = 0;
+    int64_t last_ms = 0;
   };
 
   explicit ShardLog(ShardObjects objects, bool with_discarded = false);
@@ -82,10 +72,25 @@ class ShardLog {
   void ForEachStateBefore(int64_t ms, absl::FunctionRef<bool(const StateChange&)> visit) const;
   // Sorted. Between two of these times, Find() gives the same state, or always nothing.
   std::vector<int64_t> Breakpoints() const;
-  int64_t last_ms() const;  // Of all marks. 0 if there is none.
+  // The last moment that was recorded, whether it is restorable or not. 0 if there is none.
+  int64_t last_ms() const;
+  int64_t LastRestorable() const;                                      // 0 if there is none.
+  const std::vector<absl::Status>& faults() const { return faults_; }  // As in ShardObjects.
   std::vector<const Base*> Bases() const;
   std::vector<Discarded> DiscardedWrites() const;
   std::vector<Hole> Holes() const;
+
+  // A run that the log lacks counts as a lineage without marks.
+  RunSummary Summarize(const RunId& id) const;
+  // Another run whose data a restore of the latest moment takes, or will take if it continues.
+  std::optional<RunId> RivalOf(const RunId& id) const;
+
+  // The latest moment after which the shard has recorded for `recorded_ms`. Pauses and jumps of the
+  // clock do not count if they exceed a minute. Absent if the log is shorter.
+  std::optional<int64_t> MomentBefore(int64_t recorded_ms) const;
+  // For each run, the offset before which no moment from `horizon_ms` on needs it. That includes
+  // the moments of runs that are outranked now, because these may still be recording (SAFETY 51).
+  std::map<RunId, uint64_t> NeededOffsets(int64_t horizon_ms) const;
 
  private:
   struct Run {
@@ -99,8 +104,13 @@ class ShardLog {
     std::optional<size_t> parent;     // The index of the run that it continues.
     uint64_t fork = 0;                // The offset at which it does.
     uint64_t limit = UINT64_MAX;      // The fork of its successor.
-    bool resumed = false;             // The next run follows a restart.
-    bool discarded = false;           // No later run continues it.
+    bool discarded = false;
+  };
+  // Consecutive moments that belong to one run.
+  struct Tenure {
+    int64_t first_ms = 0;
+    int64_t last_ms = 0;  // Inclusive.
+    size_t run = 0;
   };
   // A position that a segment covers.
   struct Place {
@@ -109,7 +119,17 @@ class ShardLog {
     uint64_t offset = 0;
   };
 
+  std::optional<size_t> IndexOf(const RunId& id) const;
   void LinkRuns();
+  // Each lists its runs from the last one on. The greatest lineage is the first.
+  std::vector<std::vector<size_t>> SplitIntoLineages();
+  void AssignMoments(const std::vector<std::vector<size_t>>& lineages);
+  // Gives the run the moments up to `until_ms` that it has recorded, and that are still free.
+  void Claim(size_t run, int64_t until_ms);
+  void ClaimFree(Tenure wanted);
+  // True if the shard took no write between the end of `earlier` and the start of `later`.
+  static bool Adjoins(const Run& earlier, const Run& later);
+  const Tenure* TenureAt(int64_t ms) const;
   uint64_t LimitOf(const Run& run) const { return with_discarded_ ? UINT64_MAX : run.limit; }
   // The latest place that is known to be at or before the last mark up to `ms`.
   std::optional<Place> Locate(int64_t ms) const;
@@ -120,7 +140,10 @@ class ShardLog {
 
   std::string shard_;
   bool with_discarded_;
-  std::vector<Run> runs_;  // Sorted.
+  std::vector<Run> runs_;        // Sorted.
+  std::vector<Tenure> tenures_;  // Sorted.
+  std::vector<absl::Status> faults_;
+  int64_t damaged_ms_;
 };
 
 // DATA_LOSS that names the segments around the hole.

@@ -18,6 +18,7 @@ std::string PieceName(const StoredFile& file, uint64_t piece) {
 
 absl::Status AppendPiece(Repository& repository, std::string_view bytes, StoredFile* file) {
   absl::Status stored = repository.Put(PieceName(*file, file->pieces), bytes);
+  if (stored.ok()) stored = repository.CheckIdentity();
   if (!stored.ok()) return stored;
   ++file->pieces;
   file->bytes += bytes.size();

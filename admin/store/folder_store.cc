@@ -1,5 +1,6 @@
 #include "admin/store/folder_store.h"
 
+#include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -20,8 +21,23 @@ namespace {
 
 constexpr mode_t kFolderMode = 0770;
 
+// Names the two users, because a folder that root has created refuses the nodes.
+std::string OwnerHint(std::filesystem::path path) {
+  struct stat about {};
+  while (stat(path.c_str(), &about) != 0) {
+    if (!path.has_relative_path()) return "";
+    path = path.parent_path();
+  }
+  if (about.st_uid == geteuid()) return "";
+  return StrCat(". ", path.string(), " belongs to user ", about.st_uid,
+                ", and this process runs as user ", geteuid());
+}
+
 absl::Status FileError(std::string_view action, const std::string& path, int error) {
-  return absl::UnavailableError(StrCat("cannot ", action, " ", path, ": ", std::strerror(error)));
+  std::string text = StrCat("cannot ", action, " ", path, ": ", std::strerror(error));
+  if (error == EACCES) text += OwnerHint(path);
+  if (error == EROFS) text += ". A node's systemd unit needs the folder in ReadWritePaths";
+  return absl::UnavailableError(text);
 }
 
 absl::Status MakeFolder(const std::string& path) {
@@ -37,6 +53,7 @@ class FolderStore final : public ObjectStore {
 
   absl::Status Put(const std::string& name, std::string_view bytes) override;
   absl::StatusOr<std::string> Get(const std::string& name) override;
+  absl::StatusOr<bool> Has(const std::string& name) override;
   absl::StatusOr<std::vector<std::string>> List(const std::string& folder) override;
   absl::Status Delete(const std::string& name) override;
   std::string Locate(const std::string& name) const override {
@@ -91,16 +108,30 @@ absl::StatusOr<std::string> FolderStore::Get(const std::string& name) {
   return bytes;
 }
 
+absl::StatusOr<bool> FolderStore::Has(const std::string& name) {
+  const std::string path = Locate(name);
+  if (access(path.c_str(), F_OK) == 0) return true;
+  if (errno == ENOENT) return false;
+  return FileError("find", path, errno);
+}
+
+// std::filesystem would parse each entry's path, which takes longer than the listing.
 absl::StatusOr<std::vector<std::string>> FolderStore::List(const std::string& folder) {
+  const std::string path = Locate(folder);
   std::vector<std::string> names;
-  std::error_code error;
-  for (std::filesystem::directory_iterator entry(Locate(folder), error), end;
-       !error && entry != end; entry.increment(error)) {
-    names.push_back(entry->path().filename());
-  }
+  DIR* const entries = opendir(path.c_str());
   // A file such as .DS_Store is no folder, and has no entries.
-  if (!error || error.value() == ENOENT || error.value() == ENOTDIR) return names;
-  return FileError("list", Locate(folder), error.value());
+  if (entries == nullptr && (errno == ENOENT || errno == ENOTDIR)) return names;
+  if (entries == nullptr) return FileError("list", path, errno);
+  const absl::Cleanup closer = [entries] { closedir(entries); };
+  while (true) {
+    errno = 0;
+    const dirent* const entry = readdir(entries);
+    if (entry == nullptr && errno != 0) return FileError("list", path, errno);
+    if (entry == nullptr) return names;
+    const std::string_view name = entry->d_name;
+    if (name != "." && name != "..") names.emplace_back(name);
+  }
 }
 
 absl::Status FolderStore::Delete(const std::string& name) {

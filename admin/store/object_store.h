@@ -50,6 +50,7 @@ class ObjectStore {
   virtual absl::Status Put(const std::string& name, std::string_view bytes) = 0;
   // NOT_FOUND if there is no such object.
   virtual absl::StatusOr<std::string> Get(const std::string& name) = 0;
+  virtual absl::StatusOr<bool> Has(const std::string& name) = 0;
   // The names of the objects and folders directly in `folder`, without that prefix, in any order.
   virtual absl::StatusOr<std::vector<std::string>> List(const std::string& folder) = 0;
   // OK if there is no such object.

@@ -107,6 +107,7 @@ class S3Store final : public ObjectStore {
   absl::StatusOr<std::string> Get(const std::string& name) override {
     return Call({.method = "GET", .path = PathOf(name)}, name);
   }
+  absl::StatusOr<bool> Has(const std::string& name) override { return Get(name).ok(); }
   absl::StatusOr<std::vector<std::string>> List(const std::string& folder) override;
   absl::Status Delete(const std::string& name) override {
     const absl::Status status = Call({.method = "DELETE", .path = PathOf(name)}, name).status();

@@ -189,3 +189,8 @@ class BackupTest(SharedConfigTest):
         return sorted(os.path.join(parent, name)
                       for parent, _, names in os.walk(os.path.join(self.target, folder))
                       for name in names)
+
+    def segments(self) -> list[str]:
+        """The log of a standalone node, in the order of time."""
+        paths = [path for path in self.objects("shards/standalone/log") if path[-2] == "-"]
+        return sorted(paths, key=lambda path: (int(path.split("-")[-2]), int(path.split("-")[-4])))

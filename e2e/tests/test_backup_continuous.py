@@ -376,7 +376,7 @@ class ContinuousBackupTest(BackupTest):
         self.backup("start")
         wait_until(lambda: len(self.objects("shards/standalone/log")) > 4, 20, "five segments")
         self.json("backup", "stop")
-        segments = sorted(self.objects("shards/standalone/log"), key=os.path.getmtime)
+        segments = self.segments()
         os.remove(segments[2])
         self.assertIn(os.path.basename(segments[3]), self.verify(code=1)["faults"][0])
         self.assertIn("lacks the segments", self.restore(node, code=1)["error"])

@@ -2,13 +2,15 @@
 
 import os
 import shutil
+import time
 from pathlib import Path
 
-from harness.backups import QUICK, BackupTest
+from harness.backups import QUICK, BackupTest, moment_text, seconds_of
 from harness.disks import FaultyDisk
 from harness.shifted_clock import ShiftedClock
+from harness.slots import hash_slot
 from harness.suite import slotmesh_only
-from harness.waits import wait_until
+from harness.waits import SLOWNESS, wait_until
 
 
 @slotmesh_only("backups")
@@ -26,6 +28,38 @@ class BackupHealthTest(BackupTest):
         node.call("SET", "after", 1)
         self.checkpoint()
         self.assertEqual(self.restore(alone)["restored"], 2)
+
+    def test_a_deleted_segment_is_reported_and_a_repeated_start_waits_for_the_new_base(self):
+        node, alone = self.adopt(self.standalone()), self.standalone()
+        self.backup("start")
+        node.call("SET", "key", 1)
+        self.checkpoint()
+        os.remove(self.segments()[2])
+        self.backup("start")
+        self.assertEqual(self.restore(alone)["restored"], 1)
+        self.assertIn("a part of its log", node.info("persistence")["backup_warning"])
+        self.assertIn("backup-behind", self.tool("check"))
+        bases = len(self.objects("shards/standalone/bases"))
+        self.assertEqual(self.json("backup", "base")["bases"], 1)
+        self.assertEqual(len(self.objects("shards/standalone/bases")), bases + 1)
+        self.assertNotIn("backup-behind", self.tool("check"))
+        self.json("backup", "base", node=alone, code=1)
+
+    def test_deleted_users_and_settings_are_stored_again(self):
+        node, alone = self.adopt(self.standalone()), self.standalone()
+        node.call("ACL", "SETUSER", "app")
+        self.backup("start")
+        os.rename(os.path.join(self.target, "config"), os.path.join(self.home, "away"))
+        wait_until(lambda: self.objects("config"), 10, "the record is back")
+        self.checkpoint()
+        self.assertEqual(self.restore(alone)["users"], 1)
+
+    def test_the_log_is_compressed(self):
+        node = self.adopt(self.standalone())
+        self.backup("start")
+        node.call("SET", "key", "text " * 1_000_000)
+        self.json("backup", "stop")
+        self.assertLess(sum(map(os.path.getsize, self.segments())), 500_000)
 
     def test_a_primary_that_does_not_record_is_named(self):
         clock = ShiftedClock(os.path.join(self.home, "clock"))
@@ -69,8 +103,8 @@ class BackupHealthTest(BackupTest):
 
 
 @slotmesh_only("backups")
-class SilentTargetTest(BackupTest):
-    def test_stop_refuses_while_the_target_is_silent(self):
+class SilentRepositoryTest(BackupTest):
+    def test_stop_refuses_while_the_repository_is_silent(self):
         node, alone = self.adopt(self.standalone()), self.standalone()
         node.stop()
         disk = FaultyDisk(os.path.join(self.home, "faults"), node)
@@ -82,3 +116,125 @@ class SilentTargetTest(BackupTest):
             self.assertIn("has not stored", self.json("backup", "stop", code=1)["error"])
         self.json("backup", "stop")
         self.assertEqual(self.restore(alone)["restored"], 1)
+
+
+@slotmesh_only("backups")
+class RivalsAndClocksTest(BackupTest):
+    def write_to_each_shard(self, value):
+        for key in "ab":
+            self.cluster.node_of(self.cluster.owners()[hash_slot(key)]).call("SET", key, value)
+
+    def restored(self, *words):
+        alone = self.standalone()
+        self.restore(alone, "--without-config", *words)
+        return alone.call("MGET", "a", "b")
+
+    def test_an_old_primary_that_returns_does_not_hide_its_successor(self):
+        recorded = {"backup-target": self.target, "repl-diskless-sync-delay": 0}
+        old = self.standalone(recorded)
+        old.await_field("persistence", "backup_state", "recording")
+        new = self.adopt(self.standalone({**recorded, "replicaof": f"{old.host} {old.port}"}))
+        new.await_link()
+        old.call("SET", "a", 1)
+        self.checkpoint()
+        old.kill()
+        new.call("REPLICAOF", "NO", "ONE")
+        self.checkpoint()
+        old.start()
+        wait_until(lambda: "has stopped" in old.info("persistence")["backup_error"], 20,
+                   "the old primary yields")
+        self.assertIn("backup-behind", self.tool("check"))
+        old.call("REPLICAOF", new.host, new.port)
+        old.await_field("persistence", "backup_error", "")
+        new.call("SET", "b", 2)
+        self.checkpoint()
+        self.assertEqual((self.restored(), self.rows("gap")), ([b"1", b"2"], []))
+
+    def test_a_flushed_copy_of_the_directory_hides_no_moment(self):
+        live = self.adopt(self.standalone({"backup-target": self.target}))
+        live.call("MSET", "a", 1, "b", 2)
+        live.await_field("persistence", "backup_state", "recording")
+        live.process.pause()
+        folder = shutil.copytree(live.folder, os.path.join(self.home, "staging"))
+        copy = self.standalone({"backup-target": self.target, "dir": folder})
+        copy.call("FLUSHALL")
+        moment = self.checkpoint(copy)
+        copy.stop()
+        live.process.resume()
+        wait_until(lambda: self.rows("discarded"), 20, "the copy is outranked", pause=0.1)
+        self.assertEqual(self.restored("--at", moment), [b"1", b"2"])
+        self.assertEqual(self.restored("--at", moment, "--with-discarded"), [None, None])
+
+    def test_a_cluster_on_old_disks_records_again_and_keeps_the_abandoned_history(self):
+        nodes = self.form(4, 1, {**QUICK, "appendonly": "yes"})
+        self.backup("start")
+        for node in nodes:
+            node.process.pause()
+        for node in nodes:
+            shutil.copytree(node.folder, f"{node.folder}.old")
+        for node in nodes:
+            node.process.resume()
+        primary = nodes[0]
+        for _ in range(4):
+            self.await_findings(set())
+            primary = self.cluster.replica_of(primary)
+            self.tool("failover", primary.address, "--yes")
+        self.await_findings(set())
+        self.write_to_each_shard("abandoned")
+        moment = self.checkpoint()
+        for node in nodes:
+            node.kill()
+        for node in nodes:
+            shutil.rmtree(node.folder)
+            os.rename(f"{node.folder}.old", node.folder)
+            node.start()
+        self.checkpoint()
+        self.write_to_each_shard("live")
+        self.checkpoint()
+        self.assertEqual(self.restored(), [b"live"] * 2)
+        self.assertEqual(self.restored("--at", moment), [b"abandoned"] * 2)
+
+    def test_a_clock_that_was_an_hour_ahead_leaves_a_gap_and_loses_no_write(self):
+        clock = ShiftedClock(os.path.join(self.home, "clock"))
+        self.make_node(QUICK).environment = clock.environment
+        self.make_node(QUICK)
+        self.form(2)
+        self.backup("start")
+        clock.shift(3600)
+        self.write_to_each_shard(1)
+        wait_until(lambda: "backup-behind" in self.tool("check"), 20, "check warns", pause=0.1)
+        clock.shift(0)
+        self.write_to_each_shard(2)
+        self.assertLess(seconds_of(self.checkpoint()), time.time())
+        self.assertEqual((self.restored(), len(self.rows("gap"))), ([b"2"] * 2, 1))
+
+    def test_a_server_whose_clock_was_ahead_records_true_times_after_a_restart(self):
+        clock = ShiftedClock(os.path.join(self.home, "clock"))
+        node = self.adopt(self.standalone())
+        node.environment = clock.environment
+        node.options["backup-target"] = self.target
+        for ahead in (7200, 0):
+            node.stop()
+            clock.shift(ahead)
+            node.start()
+            node.await_field("persistence", "backup_state", "recording")
+        node.call("SET", "a", 1)
+        self.assertLess(seconds_of(self.checkpoint()), time.time())
+        self.assertEqual(self.restored(), [b"1", None])
+
+    def test_a_failover_soon_after_a_replicas_restart_leaves_no_gap(self):
+        seldom = {"backup-target": self.target, "backup-upload-interval": 30_000}
+        primary = self.standalone({**seldom, "repl-diskless-sync-delay": 0})
+        # The pause between two uploads grows with the age of the run.
+        wait_until(lambda: len(self.segments()) >= 8, 60, "the uploads are seldom")
+        primary.call("SET", "a", 1)
+        replica = self.standalone({**seldom, "replicaof": f"{primary.host} {primary.port}"})
+        self.adopt(replica).await_link()
+        moment = time.time()
+        replica.await_field("persistence", "backup_state", "standby")
+        time.sleep(SLOWNESS / 2)  # One upload needs this time at most.
+        primary.kill()
+        replica.call("REPLICAOF", "NO", "ONE")
+        self.checkpoint()
+        self.assertEqual(self.rows("gap"), [])
+        self.assertEqual(self.restored("--at", moment_text(moment)), [b"1", None])

@@ -236,6 +236,7 @@ class JsonTest(CliTest):
         self.run_files()
         for command in ("backup now", "backup start"):
             self.succeeds(command, "--to", self.path("backups"))
+        self.succeeds("backup base")
         self.succeeds("backup stop")
         for command in ("backup list", "backup verify"):
             self.succeeds(command, self.path("backups"))

@@ -104,7 +104,7 @@ std::optional<admin::BackupMetrics> GatherBackup(const BackupStatus& status) {
   std::optional<double> age_seconds;
   if (status.age_ms.has_value()) age_seconds = static_cast<double>(*status.age_ms) / 1e3;
   return admin::BackupMetrics{.restorable_age_seconds = age_seconds,
-                              .failing = status.failing,
+                              .failing = status.failing(),
                               .spool_bytes = status.spool_bytes,
                               .gaps = status.gaps};
 }

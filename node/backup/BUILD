@@ -1,5 +1,5 @@
 # The node's side of backups: snapshots for the tool, and continuous recording.
-load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
 
 cc_folder(
     name = "backup",
@@ -22,5 +22,23 @@ cc_folder(
         "//node/types",
         "//slots",
         "@absl",
+    ],
+)
+
+cc_testing(
+    name = "testing",
+    deps = [
+        ":backup",
+        "//admin/backup",
+        "//admin/repository:testing",
+        "//admin/view:testing",
+    ],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [
+        ":testing",
+        "//gossip/sim",
     ],
 )

@@ -89,10 +89,21 @@ void BackupModuleData(CommandContext& ctx, Args args) {
   ctx.reply().Ok();
 }
 
+template <void (Recorder::*Demand)()>
+void DemandOfRecorder(CommandContext& ctx, Args) {
+  Recorder* const recorder = ctx.family<Backups>().recorder();
+  if (recorder == nullptr || ctx.engine().replication.is_replica)
+    return ctx.reply().Error("ERR this node is not a primary with a backup-target");
+  (recorder->*Demand)();
+  ctx.reply().Ok();
+}
+
 void BackupHelp(CommandContext& ctx, Args) {
   constexpr std::string_view kLines[] = {
       "LAYOUT | CONFIG | POSITION | SNAPSHOT | PROGRESS | READ",
       "    Used by 'slotmesh backup now'.",
+      "AUDIT | BASE",
+      "    Used by 'slotmesh backup start' and 'slotmesh backup base'.",
       "SELECT | HASTYPE | MODULEDATA",
       "    Used by 'slotmesh restore'.",
   };
@@ -152,6 +163,22 @@ constexpr CommandSpec kBackupSubcommands[] = {
      .summary = "Bytes of this connection's snapshot.",
      .complexity = "O(N) for the size of the reply or argument",
      .arguments = "offset:integer bytes:integer"},
+    {.name = "audit",
+     .handler = &DemandOfRecorder<&Recorder::DemandAudit>,
+     .arity = Arity::Exactly(2),
+     .flags = kBackupFlags,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "Checks that the continuous backup can restore this shard.",
+     .complexity = "O(N) for the N objects, in the background"},
+    {.name = "base",
+     .handler = &DemandOfRecorder<&Recorder::DemandBase>,
+     .arity = Arity::Exactly(2),
+     .flags = kBackupFlags,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "Adds a snapshot of this shard to the continuous backup.",
+     .complexity = "O(N) for the N keys, in the background"},
     {.name = "select",
      .handler = &BackupSelect,
      .arity = Arity::Exactly(3),

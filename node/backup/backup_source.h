@@ -10,14 +10,13 @@
 #include <string>
 
 #include "admin/repository/records.h"
+#include "node/backup/recording_steps.h"
 #include "node/clients/client.h"
 
 namespace slotmesh::node {
 
 class BackupSource {
  public:
-  enum class BaseTaker : uint8_t { kPrimary, kThisReplica, kAnotherReplica };
-
   virtual ~BackupSource() = default;
 
   // In a cluster, it is absent unless this process is a primary with its data and slots are
@@ -26,7 +25,6 @@ class BackupSource {
   virtual uint64_t slot_changes() const = 0;  // See NodePosition::changes.
   // False while another node may have replaced this primary.
   virtual bool IsSurelyPrimary() const = 0;
-  // Returns which node of this shard takes the periodic bases.
   virtual BaseTaker WhoTakesBases() const = 0;
   // False while the backup of a shard is behind. Pruning could then remove the last moment that all
   // shards have.

@@ -11,11 +11,13 @@
 namespace slotmesh::node {
 namespace {
 
-// A standalone server keeps its id, by which it may record to the same target again.
-void ClearSpool(const SpoolNotes& notes) {
-  Spool::Clear(notes.folder());
+// Returns the spool's bytes. The node keeps its id and its last run, by which it may record to the
+// same repository again.
+uint64_t ClearSpool(const SpoolNotes& notes) {
+  const uint64_t bytes = Spool::Clear(notes.folder());
   notes.Write(SpoolNotes::Note::kIntact, "");
   notes.Write(SpoolNotes::Note::kTarget, "");
+  return bytes;
 }
 
 }  // namespace
@@ -33,7 +35,12 @@ void Backups::Begin() {
   std::error_code ignored;
   const SpoolNotes& notes =
       notes_.emplace(std::filesystem::absolute(engine_.config.dbfilename + ".spool", ignored));
-  if (notes.Read(SpoolNotes::Note::kTarget) != engine_.config.backup_target) ClearSpool(notes);
+  const std::string earlier = notes.Read(SpoolNotes::Note::kTarget);
+  if (const uint64_t lost = earlier == engine_.config.backup_target ? 0 : ClearSpool(notes);
+      lost > 0) {
+    env_.log.Warning(StrCat("Backup: backup-target has changed. Discarding the last ", lost,
+                            " bytes of the log, which ", earlier, " may lack."));
+  }
   Step();
 }
 
@@ -58,6 +65,7 @@ void Backups::FollowTarget(const SpoolNotes& notes) {
   }
   if (recorder_ != nullptr || target.empty() || engine_.config.arbiter) return;
   notes.Write(SpoolNotes::Note::kTarget, target);
+  env_.log.Notice(StrCat("Backup: recording to ", target, "."));
   const CpuScope place(engine_.config.bio_cpulist);
   recorder_ = std::make_unique<Recorder>(
       Recorder::Environment{env_.snapshots, env_.replication, *source_, env_.log}, notes);
@@ -90,9 +98,11 @@ void Backups::WriteInfo(InfoText& text) const {
   if (status.age_ms.has_value())
     text.Add("backup_restorable_age_seconds", *status.age_ms / kMillisPerSecond);
   text.Add("backup_last_base_time", status.base_ms / kMillisPerSecond);
+  text.Add("backup_base_in_progress", status.base_pending ? 1 : 0);
   text.Add("backup_spool_bytes", status.spool_bytes);
   text.Add("backup_gaps", status.gaps);
-  text.Add("backup_error", admin::PrintableText(status.failing ? status.error : ""));
+  text.Add("backup_error", admin::PrintableText(status.error));
+  text.Add("backup_warning", status.warning);
 }
 
 }  // namespace slotmesh::node

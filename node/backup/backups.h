@@ -41,6 +41,7 @@ class Backups {
   void set_source(const BackupSource& source) { source_ = &source; }
   const BackupSource& source() const { return *source_; }
   SnapshotReaders& readers() { return readers_; }
+  Recorder* recorder() { return recorder_.get(); }  // Null without a backup-target.
 
   // Call once the data is loaded, and before any write.
   void Begin();

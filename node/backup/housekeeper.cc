@@ -2,34 +2,35 @@
 
 #include <algorithm>
 
-#include "admin/repository/retention.h"
+#include "admin/repository/contents.h"
 #include "admin/repository/stored_file.h"
-#include "slots/strings.h"
+#include "node/stats/time_units.h"
 
 namespace slotmesh::node {
 
 void Housekeeper::StoreBase(std::shared_ptr<BaseUpload> upload) {
   const std::lock_guard lock(mutex_);
-  base_ = std::move(upload);
-  news_ = {};
+  requests_.base = std::move(upload);
+  results_.stored_base.reset();
   worker_.Wake();
 }
 
-void Housekeeper::StoreRecord(int64_t ms, std::string json) {
+void Housekeeper::Audit(const backup::AuditRequest& request) {
   const std::lock_guard lock(mutex_);
-  record_.emplace(ms, std::move(json));
+  requests_.audit = std::make_shared<backup::AuditRequest>(request);
   worker_.Wake();
 }
 
-void Housekeeper::LookForBases(std::string shard) {
+void Housekeeper::Prune(const backup::Retention& retention) {
   const std::lock_guard lock(mutex_);
-  look_ = std::move(shard);
+  requests_.pruning = std::make_shared<backup::Retention>(retention);
   worker_.Wake();
 }
 
-void Housekeeper::Prune(Pruning pruning) {
+void Housekeeper::KeepRecord(int64_t ms, std::string json) {
   const std::lock_guard lock(mutex_);
-  pruning_ = std::move(pruning);
+  if (requests_.record != nullptr && requests_.record->json == json) return;
+  requests_.record = json.empty() ? nullptr : std::make_shared<Record>(Record{ms, std::move(json)});
   worker_.Wake();
 }
 
@@ -38,45 +39,74 @@ void Housekeeper::set_rate_limit(uint64_t bytes_per_second) {
   rate_limit_ = bytes_per_second;
 }
 
-bool Housekeeper::has_base() const {
+Housekeeper::Results Housekeeper::TakeResults() {
   const std::lock_guard lock(mutex_);
-  return base_ != nullptr || news_.stored.has_value();
-}
-
-Housekeeper::News Housekeeper::TakeNews() {
-  const std::lock_guard lock(mutex_);
-  return std::exchange(news_, {});
+  results_.has_base = requests_.base != nullptr;
+  return std::exchange(results_, {});
 }
 
 // A request stays until it has succeeded, so its error stays visible. The order is that of urgency.
 absl::StatusOr<bool> Housekeeper::Step() {
   std::unique_lock lock(mutex_);
-  const auto record = record_;
-  const std::shared_ptr<BaseUpload> base = base_;
-  const std::optional<std::string> look = look_;
-  const std::optional<Pruning> pruning = pruning_;
+  const Requests requests = requests_;
   lock.unlock();
-  if (!record && base == nullptr && !look && !pruning && expired_.empty()) return false;
+  const auto& [record, audit, base, pruning] = requests;
+  if ((!record || record->stored) && !audit && !base && !pruning && expired_.empty()) return false;
   const absl::StatusOr<backup::Repository*> connected = worker_.Connect();
   if (!connected.ok()) return connected.status();
   backup::Repository& repository = **connected;
-  absl::Status status;
-  if (record.has_value()) {
-    status = repository.Put(StrCat(backup::kConfigFolder, "/", record->first), record->second);
-    lock.lock();
-    if (status.ok() && record_ == record) record_.reset();
-  } else if (base != nullptr) {
-    status = StepBase(repository, base);
-  } else if (look.has_value()) {
-    status = Look(repository, *look);
-  } else if (!expired_.empty()) {
-    status = repository.Delete(expired_.front());
-    if (status.ok()) expired_.pop_front();
-  } else if (pruning.has_value()) {
-    status = FindExpired(repository, *pruning);
-  }
+  absl::Status status = StepRecord(repository, requests);
+  if (status.ok()) status = StepAudit(repository, requests);
+  if (status.ok()) status = base ? StepBase(repository, base) : StepPruning(repository, requests);
   if (!status.ok()) return status;
   return true;
+}
+
+// A copy of the cluster or a clock that was ahead may have left a later record.
+absl::Status Housekeeper::StepRecord(backup::Repository& repository, const Requests& requests) {
+  if (requests.record == nullptr) return absl::OkStatus();
+  Record& record = *requests.record;
+  if (record.stored && requests.audit != nullptr) {
+    const int64_t now_ms = clock_.WallMicros() / kMicrosPerMilli + 1;
+    const absl::StatusOr<int64_t> in_force = backup::FindClusterRecord(repository, now_ms);
+    if (!in_force.ok() && !absl::IsNotFound(in_force.status())) return in_force.status();
+    record.stored = in_force.value_or(0) == record.ms;
+    if (!record.stored) record.ms = now_ms;
+  }
+  if (record.stored) return absl::OkStatus();
+  absl::Status status = repository.Put(backup::ClusterRecordName(record.ms), record.json);
+  if (status.ok()) status = repository.CheckIdentity();
+  record.stored = status.ok();
+  return status;
+}
+
+absl::Status Housekeeper::StepAudit(backup::Repository& repository, const Requests& requests) {
+  if (requests.audit == nullptr) return absl::OkStatus();
+  const BufferCharge listing(buffers_, auditor_.listing_bytes());
+  const absl::StatusOr<backup::Audit> audit = auditor_.Run(repository, *requests.audit);
+  if (!audit.ok()) return audit.status();
+  // If the repository has lost objects, the expired ones may be the last that can be restored.
+  if (!audit->base.has_value()) expired_.clear();
+  const std::lock_guard lock(mutex_);
+  if (requests_.audit == requests.audit) requests_.audit.reset();
+  results_.audit = *audit;
+  return absl::OkStatus();
+}
+
+absl::Status Housekeeper::StepPruning(backup::Repository& repository, const Requests& requests) {
+  if (!expired_.empty()) {
+    absl::Status deleted = repository.Delete(expired_.front());
+    if (deleted.ok()) expired_.pop_front();
+    return deleted;
+  }
+  if (requests.pruning == nullptr) return absl::OkStatus();
+  const BufferCharge listing(buffers_, auditor_.listing_bytes());
+  const auto names = backup::FindExpired(repository, *requests.pruning);
+  if (!names.ok()) return names.status();
+  expired_.assign(names->begin(), names->end());
+  const std::lock_guard lock(mutex_);
+  requests_.pruning.reset();
+  return absl::OkStatus();
 }
 
 absl::Status Housekeeper::StepBase(backup::Repository& repository,
@@ -88,13 +118,11 @@ absl::Status Housekeeper::StepBase(backup::Repository& repository,
   lock.unlock();
   const uint64_t left = upload->file->size() - stored.bytes;
   if (left == 0) {
-    const backup::ShardFolders folders(base.manifest.state.shard);
-    absl::Status status =
-        repository.Put(StrCat(folders.bases, "/", base.name.Name()), backup::ToJson(base.manifest));
+    absl::Status status = backup::StoreManifest(repository, base);
     lock.lock();
-    if (!status.ok() || base_ != upload) return status;
-    base_.reset();
-    news_.stored = base.name;
+    if (!status.ok() || requests_.base != upload) return status;
+    requests_.base.reset();
+    results_.stored_base = base.name;
     return status;
   }
   const int64_t begin_ns = clock_.MonotonicNanos();
@@ -107,34 +135,6 @@ absl::Status Housekeeper::StepBase(backup::Repository& repository,
   worker_.Pause(absl::Seconds(static_cast<double>(piece->size()) / static_cast<double>(rate)) -
                 absl::Nanoseconds(clock_.MonotonicNanos() - begin_ns));
   return status;
-}
-
-absl::Status Housekeeper::Look(backup::Repository& repository, const std::string& shard) {
-  const auto names = repository.List(backup::ShardFolders(shard).bases);
-  if (!names.ok()) return names.status();
-  int64_t newest_ms = 0;
-  for (const std::string& name : *names) {
-    newest_ms = std::max(newest_ms, backup::BaseName::Parse(name).value_or(backup::BaseName()).ms);
-  }
-  const std::lock_guard lock(mutex_);
-  look_.reset();
-  news_.listed_ms = newest_ms;
-  return absl::OkStatus();
-}
-
-absl::Status Housekeeper::FindExpired(backup::Repository& repository, const Pruning& pruning) {
-  auto names =
-      backup::ExpiredOfShard(repository, pruning.shard, pruning.horizon_ms, /*gone=*/false);
-  if (!names.ok()) return names.status();
-  expired_.insert(expired_.end(), names->begin(), names->end());
-  if (!pruning.all_shards.empty()) {
-    names = backup::ExpiredOfCluster(repository, pruning.all_shards, pruning.horizon_ms);
-    if (!names.ok()) return names.status();
-    expired_.insert(expired_.end(), names->begin(), names->end());
-  }
-  const std::lock_guard lock(mutex_);
-  pruning_.reset();
-  return absl::OkStatus();
 }
 
 }  // namespace slotmesh::node

@@ -1,5 +1,5 @@
-// Does all work on the target besides the log, on a thread of its own: it uploads bases and the
-// cluster's users and settings, looks for the bases of replicas, and prunes. Thread-safe.
+// Does all work on the repository besides the log, on a thread of its own: it uploads bases and the
+// cluster's users and settings, audits, and prunes. Thread-safe.
 #ifndef SLOTMESH_NODE_BACKUP_HOUSEKEEPER_H_
 #define SLOTMESH_NODE_BACKUP_HOUSEKEEPER_H_
 
@@ -10,10 +10,10 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/status/statusor.h"
-#include "admin/repository/shard_log.h"
+#include "admin/repository/auditor.h"
+#include "admin/repository/retention.h"
 #include "node/backup/target_worker.h"
 #include "node/persist/local_file.h"
 #include "node/snapshot/buffer_account.h"
@@ -26,15 +26,10 @@ class Housekeeper {
     backup::Base base;  // Its manifest has no pieces yet.
     std::shared_ptr<LocalFile> file;
   };
-  struct Pruning {
-    std::string shard;
-    int64_t horizon_ms = 0;
-    // If not empty, also prunes what belongs to none of these shards.
-    std::vector<std::string> all_shards = {};
-  };
-  struct News {
-    std::optional<backup::BaseName> stored;  // By this node.
-    std::optional<int64_t> listed_ms;  // A look has found no later base than this. 0: none at all.
+  struct Results {
+    std::optional<backup::BaseName> stored_base;
+    std::optional<backup::Audit> audit;
+    bool has_base = false;  // An upload is still running.
   };
 
   Housekeeper(Clock& clock, BufferAccount buffers)
@@ -45,31 +40,46 @@ class Housekeeper {
 
   // Each of these replaces an earlier request of its kind that is not done. Null cancels a base.
   void StoreBase(std::shared_ptr<BaseUpload> upload);
-  void StoreRecord(int64_t ms, std::string json);
-  void LookForBases(std::string shard);
-  void Prune(Pruning pruning);
+  void Audit(const backup::AuditRequest& request);
+  void Prune(const backup::Retention& retention);
+  // Stores the users and settings as those from `ms` on, if they have changed. Each audit stores
+  // them again if another record has come into force. An empty `json` ends that.
+  void KeepRecord(int64_t ms, std::string json);
 
   void set_rate_limit(uint64_t bytes_per_second);
-  bool has_base() const;
-  News TakeNews();
+  Results TakeResults();
 
  private:
+  struct Record {
+    int64_t ms = 0;
+    std::string json;
+    bool stored = false;
+  };
+  // Only the worker's thread changes what these point to.
+  struct Requests {
+    std::shared_ptr<Record> record;
+    std::shared_ptr<const backup::AuditRequest> audit;
+    std::shared_ptr<BaseUpload> base;
+    std::shared_ptr<const backup::Retention> pruning;
+  };
+
   absl::StatusOr<bool> Step();
+  // Each does nothing without its request.
+  absl::Status StepRecord(backup::Repository& repository, const Requests& requests);
+  absl::Status StepAudit(backup::Repository& repository, const Requests& requests);
+  absl::Status StepPruning(backup::Repository& repository, const Requests& requests);
   absl::Status StepBase(backup::Repository& repository, const std::shared_ptr<BaseUpload>& upload);
-  absl::Status Look(backup::Repository& repository, const std::string& shard);
-  absl::Status FindExpired(backup::Repository& repository, const Pruning& pruning);
 
   Clock& clock_;
   const BufferAccount buffers_;
-  std::deque<std::string> expired_;  // Only the worker's thread uses it.
+  // Only the worker's thread uses these members.
+  backup::Auditor auditor_;
+  std::deque<std::string> expired_;
 
-  mutable std::mutex mutex_;          // Guards the members below.
-  std::shared_ptr<BaseUpload> base_;  // Only the worker's thread uses what it points to.
-  std::optional<std::pair<int64_t, std::string>> record_;
-  std::optional<std::string> look_;
-  std::optional<Pruning> pruning_;
+  std::mutex mutex_;  // Guards the members below.
+  Requests requests_;
   uint64_t rate_limit_ = 0;
-  News news_;
+  Results results_;
   TargetWorker worker_;  // Last, because its thread uses the other members.
 };
 

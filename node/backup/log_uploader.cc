@@ -1,29 +1,26 @@
 #include "node/backup/log_uploader.h"
 
+#include "admin/repository/compression.h"
 #include "admin/repository/marks.h"
+#include "admin/repository/shard_objects.h"
 #include "node/persist/mapped_file.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
-namespace {
 
-// The states go first, because a segment's name promises them.
-absl::Status StoreSegment(backup::Repository& repository, const backup::SegmentContent& content) {
-  const backup::ShardFolders folders(content.shard);
-  const std::string name = content.segment.Name();
-  if (content.segment.has_states) {
-    absl::Status stored =
-        repository.Put(StrCat(folders.states, "/", name), backup::ToJson(content.states));
-    if (!stored.ok()) return stored;
+std::optional<backup::Segment> LastSpooledSegment(const SpoolNotes& notes) {
+  const auto files = Spool::FilesIn(notes.folder());
+  for (auto file = files.rbegin(); file != files.rend(); ++file) {
+    const absl::StatusOr<MappedFile> mapped = MappedFile::Open(file->second.path);
+    const auto contents =
+        backup::SplitIntoSegments(mapped.ok() ? mapped->bytes() : "", file->second.begin);
+    if (!contents.empty()) return contents.back().segment;
   }
-  return repository.Put(StrCat(folders.log, "/", name), content.bytes);
+  return backup::Segment::Parse(notes.Read(SpoolNotes::Note::kUploaded));
 }
 
-}  // namespace
-
-std::optional<backup::Segment> LogUploader::last_stored() const {
+std::vector<backup::Segment> LogUploader::TakeUploaded() {
   const std::lock_guard lock(mutex_);
-  return last_stored_;
+  return std::exchange(uploaded_, {});
 }
 
 absl::StatusOr<bool> LogUploader::Step() {
@@ -36,10 +33,13 @@ absl::StatusOr<bool> LogUploader::Step() {
   if (!mapped.ok() && !absl::IsNotFound(mapped.status())) return mapped.status();
   for (const auto& content :
        backup::SplitIntoSegments(mapped.ok() ? mapped->bytes() : "", file->begin)) {
-    const BufferCharge object(buffers_, MemoryOfString(content.bytes.size()));
-    if (absl::Status stored = StoreSegment(**repository, content); !stored.ok()) return stored;
+    const BufferCharge frame_and_object(
+        buffers_, 2 * MemoryOfString(content.bytes.size()) + backup::kCompressorBytes);
+    if (absl::Status stored = backup::StoreSegment(**repository, content); !stored.ok())
+      return stored;
+    notes_.Write(SpoolNotes::Note::kUploaded, content.segment.Name());
     const std::lock_guard lock(mutex_);
-    last_stored_ = content.segment;
+    uploaded_.push_back(content.segment);
   }
   spool_.RemoveOldest();
   return true;

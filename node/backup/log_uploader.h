@@ -5,33 +5,42 @@
 #include <mutex>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "admin/repository/names.h"
 #include "node/backup/spool.h"
+#include "node/backup/spool_notes.h"
 #include "node/backup/target_worker.h"
 #include "node/snapshot/buffer_account.h"
 
 namespace slotmesh::node {
 
+// The segment that ends with the last mark which an earlier recorder has spooled.
+std::optional<backup::Segment> LastSpooledSegment(const SpoolNotes& notes);
+
 class LogUploader {
  public:
   // The worker must have stopped, or this object be gone, before `spool` is destroyed.
-  LogUploader(Clock& clock, Spool& spool, BufferAccount buffers)
-      : spool_(spool), buffers_(std::move(buffers)), worker_(clock, [this] { return Step(); }) {}
+  LogUploader(Clock& clock, Spool& spool, const SpoolNotes& notes, BufferAccount buffers)
+      : spool_(spool),
+        notes_(notes),
+        buffers_(std::move(buffers)),
+        worker_(clock, [this] { return Step(); }) {}
 
   TargetWorker& worker() { return worker_; }
   const TargetWorker& worker() const { return worker_; }
-  // The target has all earlier files of the spool too.
-  std::optional<backup::Segment> last_stored() const;
+  // The segments that were stored since the last call.
+  std::vector<backup::Segment> TakeUploaded();
 
  private:
   absl::StatusOr<bool> Step();
 
   Spool& spool_;
+  const SpoolNotes& notes_;
   const BufferAccount buffers_;
-  mutable std::mutex mutex_;
-  std::optional<backup::Segment> last_stored_;
+  std::mutex mutex_;
+  std::vector<backup::Segment> uploaded_;
   TargetWorker worker_;  // Last, because its thread uses the other members.
 };
 

@@ -13,8 +13,16 @@
 namespace slotmesh::node {
 namespace {
 
+uint64_t BytesOf(const std::vector<Backlog::Piece>& pieces) {
+  uint64_t bytes = 0;
+  for (const Backlog::Piece& piece : pieces) bytes += piece.bytes.size();
+  return bytes;
+}
+
+}  // namespace
+
 // A file is named "NUMBER-OFFSET".
-std::map<uint64_t, Spool::File> SpoolFilesIn(const std::string& folder) {
+std::map<uint64_t, Spool::File> Spool::FilesIn(const std::string& folder) {
   std::map<uint64_t, Spool::File> files;
   std::error_code error;
   for (std::filesystem::directory_iterator entry(folder, error), end; !error && entry != end;
@@ -32,21 +40,18 @@ std::map<uint64_t, Spool::File> SpoolFilesIn(const std::string& folder) {
   return files;
 }
 
-uint64_t BytesOf(const std::vector<Backlog::Piece>& pieces) {
+uint64_t Spool::Clear(const std::string& folder) {
   uint64_t bytes = 0;
-  for (const Backlog::Piece& piece : pieces) bytes += piece.bytes.size();
+  for (const auto& [number, file] : FilesIn(folder)) {
+    unlink(file.path.c_str());
+    bytes += file.bytes;
+  }
   return bytes;
-}
-
-}  // namespace
-
-void Spool::Clear(const std::string& folder) {
-  for (const auto& [number, file] : SpoolFilesIn(folder)) unlink(file.path.c_str());
 }
 
 Spool::Spool(std::string folder, const BufferAccount& buffers, std::function<void()> on_due)
     : folder_(std::move(folder)), on_due_(std::move(on_due)), queued_(buffers) {
-  for (auto& [number, file] : SpoolFilesIn(folder_)) {
+  for (auto& [number, file] : FilesIn(folder_)) {
     next_number_ = number + 1;
     disk_bytes_ += file.bytes;
     files_.push_back(std::move(file));
@@ -86,7 +91,7 @@ void Spool::ClearError() {
   error_.clear();
 }
 
-Spool::Usage Spool::usage() const {
+SpoolUsage Spool::usage() const {
   const std::lock_guard lock(mutex_);
   return {.bytes = disk_bytes_ + queued_.bytes(),
           .queued_bytes = queued_.bytes(),

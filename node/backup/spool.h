@@ -1,4 +1,4 @@
-// Keeps the part of the replication stream on the local disk that the target may still lack.
+// Keeps the part of the replication stream on the local disk that the repository may still lack.
 //
 // The engine thread queues its calls for a thread that writes. A file is *due* once this node is to
 // upload it. The uploader's thread takes the due files in order. Files that an earlier process has
@@ -10,12 +10,14 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "node/backup/recording_steps.h"
 #include "node/persist/local_file.h"
 #include "node/replication/backlog.h"
 #include "node/snapshot/buffer_account.h"
@@ -31,15 +33,11 @@ class Spool {
     uint64_t bytes = 0;
     bool due = false;
   };
-  struct Usage {
-    uint64_t bytes = 0;  // With `queued_bytes`.
-    uint64_t queued_bytes = 0;
-    bool has_due = false;  // A file is due, or a queued call will make one due.
-    std::string error;     // The spool discards all appends until ClearError().
-  };
 
-  // Removes the files that a spool has left in `folder`.
-  static void Clear(const std::string& folder);
+  // The files that a spool has left in `folder`, by their numbers.
+  static std::map<uint64_t, File> FilesIn(const std::string& folder);
+  // Removes those files, and returns their bytes.
+  static uint64_t Clear(const std::string& folder);
 
   // The writing thread calls `on_due` when there are new due files.
   Spool(std::string folder, const BufferAccount& buffers, std::function<void()> on_due);
@@ -53,7 +51,7 @@ class Spool {
   // Removes the files that are not due, and that end at or before `offset`.
   void DropUpTo(uint64_t offset);
   void ClearError();
-  Usage usage() const;
+  SpoolUsage usage() const;
   // Writes what is queued, and ends the thread. No call that queues may follow.
   void Finish();
 

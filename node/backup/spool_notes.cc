@@ -16,6 +16,8 @@ std::string SpoolNotes::PathOf(Note note) const {
       return folder_ + "/source";
     case Note::kIntact:
       return folder_ + "/intact";
+    case Note::kUploaded:
+      return folder_ + "/uploaded";
   }
   return "";
 }

@@ -1,6 +1,7 @@
 // The small files in the spool's folder that tell a restarted node what its spool is about.
 //
-// Engine thread only. A note that cannot be written counts as missing, which is the safe side.
+// Each note has one writing thread. A note that cannot be written counts as missing, which is the
+// safe side.
 #ifndef SLOTMESH_NODE_BACKUP_SPOOL_NOTES_H_
 #define SLOTMESH_NODE_BACKUP_SPOOL_NOTES_H_
 
@@ -11,7 +12,12 @@ namespace slotmesh::node {
 
 class SpoolNotes {
  public:
-  enum class Note { kTarget, kSource, kIntact };
+  enum class Note {
+    kTarget,
+    kSource,
+    kIntact,    // The node spools its stream.
+    kUploaded,  // The name of the last segment that has left the spool.
+  };
 
   explicit SpoolNotes(std::string folder) : folder_(std::move(folder)) {}
 

@@ -53,7 +53,7 @@ void MemberBackups::Tick() {
   std::optional<uint32_t> age_seconds;
   if (status.age_ms.has_value())
     age_seconds = static_cast<uint32_t>(*status.age_ms / kMillisPerSecond);
-  observer_.set_backup(age_seconds, status.failing);
+  observer_.set_backup(age_seconds, status.failing());
   if (!status.age_ms.has_value() || engine_.turn_ns < next_measure_ns_) return;
   next_measure_ns_ = engine_.turn_ns + kNanosPerSecond;
   MeasureSkew();
@@ -108,7 +108,7 @@ bool MemberBackups::IsSurelyPrimary() const {
   return state_.HasLease(engine_.clock.MonotonicNanos());
 }
 
-BackupSource::BaseTaker MemberBackups::WhoTakesBases() const {
+BaseTaker MemberBackups::WhoTakesBases() const {
   const slots::ShardInfo* const shard = state_.self_shard();
   if (shard == nullptr) return BaseTaker::kPrimary;
   for (const slots::NodeId& member : shard->in_sync) {

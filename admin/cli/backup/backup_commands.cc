@@ -47,6 +47,7 @@ struct BackupArguments {
   std::string base_every;
   std::string keep;
   bool from_primaries = false;
+  bool new_source = false;
   bool deep = false;
   bool accept_data_loss = false;
   bool yes = false;
@@ -70,6 +71,12 @@ absl::StatusOr<std::pair<HostPort, OpenConnection>> SourceOfBackup(const Invocat
   return std::pair(*member, *open);
 }
 
+std::string EncryptionLine(const std::string& key_file) {
+  return key_file.empty()
+             ? "The backup is not encrypted.\n"
+             : absl::StrCat("The backup is encrypted with the key in ", key_file, ".\n");
+}
+
 int BackUpNow(const Invocation& cli, const BackupArguments& args) {
   const absl::StatusOr<uint64_t> rate = ParseRateLimit(args.rate_limit);
   if (!rate.ok()) return cli.Fail(rate.status());
@@ -83,6 +90,7 @@ int BackUpNow(const Invocation& cli, const BackupArguments& args) {
            [&] { return OpenTarget(args.unpack.repository, cli.environment, /*creates=*/true); },
        .bytes_per_second = *rate,
        .from_primaries = args.from_primaries,
+       .accepts_other_source = args.new_source,
        .on_progress =
            [&line](const FullProgress& progress) {
              if (!progress.obstacle.empty())
@@ -96,15 +104,18 @@ int BackUpNow(const Invocation& cli, const BackupArguments& args) {
   const auto [keys, bytes] = stored->manifest.Totals();
   Json nodes = Json::array();
   for (const backup::FullPart& part : stored->manifest.parts) nodes.push_back(part.node);
+  const std::string& key_file = args.unpack.repository.key_file;
   const std::string moment = backup::MomentText(stored->manifest.last_ms);
-  cli.environment.out(cli.json ? Dump({{"backup", stored->location},
-                                       {"moment", moment},
-                                       {"keys", keys},
-                                       {"bytes", bytes},
-                                       {"nodes", nodes}})
-                               : absl::StrCat("Stored ", Counted(keys, "key"), " (",
-                                              HumanBytes(bytes), ") in ", args.target(),
-                                              ". The moment is ", moment, ".\n"));
+  cli.environment.out(cli.json
+                          ? Dump({{"backup", stored->location},
+                                  {"moment", moment},
+                                  {"keys", keys},
+                                  {"bytes", bytes},
+                                  {"nodes", nodes},
+                                  {"key_file", key_file}})
+                          : absl::StrCat("Stored ", Counted(keys, "key"), " (", HumanBytes(bytes),
+                                         ") in ", args.target(), ". The moment is ", moment, ".\n",
+                                         EncryptionLine(key_file)));
   return kExitOk;
 }
 
@@ -195,11 +206,13 @@ bool HasMomentWithin(const RecorderInfo& recorder, absl::Duration span) {
 }
 
 // The second wait proves that the new settings work, and gives the shards a moment in common.
-absl::Status AwaitRestorable(const Invocation& cli, Recording& recording) {
-  absl::Status started = AwaitRecorders(
-      cli, recording, absl::InfiniteDuration(), [](const RecorderInfo& one, absl::Duration) {
-        return one.phase == (one.is_replica ? "standby" : "recording");
-      });
+absl::Status AwaitRestorable(const Invocation& cli, Recording& recording, bool with_bases) {
+  absl::Status started =
+      AwaitRecorders(cli, recording, absl::InfiniteDuration(),
+                     [with_bases](const RecorderInfo& one, absl::Duration) {
+                       return one.phase == (one.is_replica ? "standby" : "recording") &&
+                              !(with_bases && one.takes_base);
+                     });
   if (!started.ok()) return started;
   return AwaitRecorders(cli, recording, absl::InfiniteDuration(),
                         [](const RecorderInfo& one, absl::Duration waited) {
@@ -215,7 +228,7 @@ absl::Status TryRecording(const Invocation& cli, Recording& recording,
   if (!undo.ok()) return undo.status();
   std::erase_if(*undo, [&settings](const auto& one) { return !settings.contains(one.first); });
   absl::Status status = ChangeRecording(cli, recording, settings);
-  if (status.ok()) status = AwaitRestorable(cli, recording);
+  if (status.ok()) status = AwaitRestorable(cli, recording, /*with_bases=*/false);
   if (!absl::IsAborted(status) || !recording.Change(*undo).ok()) return status;
   return WithAdvice(absl::FailedPreconditionError(absl::StrCat(
                         runs ? "the backup keeps its settings" : "the backup was not started",
@@ -260,9 +273,7 @@ int ShowRecording(const Invocation& cli, const Recording& recording, const Recor
                               kept == 0 ? ""
                                         : absl::StrCat("A moment is kept for ",
                                                        backup::DurationText(kept), ".\n"),
-                              key_file.empty() ? "The backup is not encrypted"
-                                               : "The backup is encrypted with the key in ",
-                              key_file, ".\n"));
+                              EncryptionLine(key_file)));
   return kExitOk;
 }
 
@@ -286,8 +297,25 @@ int StartRecording(const Invocation& cli, const BackupArguments& args) {
   if (first.runs()) (*settings)["backup-target"] = first.target;
   if (!AgreesToRetention(cli, recording, *settings, args.yes))
     return cli.Fail(absl::CancelledError("nothing was changed"));
+  // A replica and an earlier release refuse the audit.
+  if (first.runs()) recording.Demand(*before, "AUDIT").IgnoreError();
   const absl::Status started = TryRecording(cli, recording, *settings, first.runs());
   return started.ok() ? ShowRecording(cli, recording, first, target) : cli.Fail(started);
+}
+
+int TakeBases(const Invocation& cli) {
+  const auto source = SourceOfBackup(cli);
+  if (!source.ok()) return cli.Fail(source.status());
+  Recording recording(source->first, source->second, [&cli] { return cli.Connect(); });
+  const auto recorders = recording.Ask();
+  absl::Status status = recorders.ok() ? recording.Demand(*recorders, "BASE") : recorders.status();
+  if (status.ok()) status = AwaitRestorable(cli, recording, /*with_bases=*/true);
+  if (!status.ok()) return cli.Fail(status);
+  const std::string& repository = recorders->front().target;
+  cli.environment.out(cli.json ? Dump({{"recording", repository}, {"bases", recorders->size()}})
+                               : absl::StrCat("Stored ", Counted(recorders->size(), "base"), " in ",
+                                              repository, ".\n"));
+  return kExitOk;
 }
 
 // Waits until the target has the present. A silent target causes no error for minutes.
@@ -302,7 +330,8 @@ absl::Status AwaitUploads(const Invocation& cli, Recording& recording) {
   }
   const absl::Status stored = AwaitRecorders(
       cli, recording, kUploadPatience, [](const RecorderInfo& one, absl::Duration waited) {
-        return one.phase != "recording" || HasMomentWithin(one, waited);
+        return one.is_replica || (one.phase != "recording" && one.warning.empty()) ||
+               HasMomentWithin(one, waited);
       });
   if (stored.ok()) return absl::OkStatus();
   return absl::FailedPreconditionError(
@@ -391,7 +420,10 @@ Subcommand BackupNowCommand() {
       {.name = "--rate-limit",
        .value = &args->rate_limit,
        .help = "Bytes per second, such as 50mb"},
-      {.name = "--from-primaries", .value = &args->from_primaries, .help = "Read from no replica"}};
+      {.name = "--from-primaries", .value = &args->from_primaries, .help = "Read from no replica"},
+      {.name = "--new-source",
+       .value = &args->new_source,
+       .help = "Also if the repository has the backups of another cluster"}};
   AddRepositoryOptions(&args->unpack.repository, &options);
   return {.name = "now",
           .summary = "Take a full backup, through this machine",
@@ -418,6 +450,12 @@ Subcommand BackupStartCommand() {
           .summary = "Let the nodes record each write. Folders and files are those of the nodes",
           .options = std::move(options),
           .action = WithArguments(&StartRecording, args)};
+}
+
+Subcommand BackupBaseCommand() {
+  return {.name = "base",
+          .summary = "Add a new snapshot of each shard to the continuous backup",
+          .action = &TakeBases};
 }
 
 Subcommand BackupStopCommand() {
@@ -460,8 +498,8 @@ Subcommand BackupVerifyCommand() {
 std::vector<Subcommand> BackupCommands() {
   return {{.name = "backup",
            .summary = "Full and continuous backups",
-           .subcommands = {BackupNowCommand(), BackupStartCommand(), BackupStopCommand(),
-                           BackupListCommand(), BackupVerifyCommand()}}};
+           .subcommands = {BackupNowCommand(), BackupStartCommand(), BackupBaseCommand(),
+                           BackupStopCommand(), BackupListCommand(), BackupVerifyCommand()}}};
 }
 
 }  // namespace slotmesh::admin

@@ -15,6 +15,7 @@ inline void AddRepositoryOptions(backup::RepositoryOptions* into, std::vector<Op
       {{.name = "--key-file",
         .value = &into->key_file,
         .help = "File with the key that encrypts the backups",
+        .non_empty = true,
         .completes = Completes::kFile},
        {.name = "--s3-endpoint",
         .value = &into->store.s3_endpoint,

@@ -18,7 +18,21 @@ struct BackupRow {
   int64_t last_ms = 0;
   std::string kind;
   std::string note = {};
+  std::string source = {};
 };
+
+std::string SourceName(const backup::ShardState& state) {
+  constexpr size_t kIdCharacters = 8;
+  return state.clustered ? state.source.substr(0, kIdCharacters) : backup::kStandaloneShard;
+}
+
+std::string SourceOfLogs(const std::vector<backup::ShardLog>& logs) {
+  for (const backup::ShardLog& log : logs) {
+    if (const auto bases = log.Bases(); !bases.empty())
+      return SourceName(bases.back()->manifest.state);
+  }
+  return "";
+}
 
 std::string ShortName(const backup::ShardLog& log) {
   return log.shard().substr(0, sizeof(backup::kStandaloneShard) - 1);
@@ -32,7 +46,8 @@ BackupRow RowOfFull(const backup::FullBackup& full) {
             full.folder + " is being written, or was interrupted"};
   const auto [keys, bytes] = full.manifest->Totals();
   return {full.manifest->first_ms, full.manifest->last_ms, "full",
-          absl::StrCat(Counted(keys, "key"), ", ", HumanBytes(bytes), " in ", full.folder)};
+          absl::StrCat(Counted(keys, "key"), ", ", HumanBytes(bytes), " in ", full.folder),
+          full.manifest->parts.empty() ? "" : SourceName(full.manifest->parts.front().state)};
 }
 
 std::vector<BackupRow> BackupRows(const backup::Contents& contents) {
@@ -40,7 +55,8 @@ std::vector<BackupRow> BackupRows(const backup::Contents& contents) {
   for (const backup::TimeRange& range : backup::RestorableRanges(contents.logs)) {
     if (!rows.empty())
       rows.push_back({rows.back().last_ms + 1, range.first_ms - 1, "gap", "not restorable"});
-    rows.push_back({range.first_ms, range.last_ms, "continuous", "any moment"});
+    rows.push_back(
+        {range.first_ms, range.last_ms, "continuous", "any moment", SourceOfLogs(contents.logs)});
   }
   for (const backup::ShardLog& log : contents.logs) {
     for (const backup::Base* base : log.Bases()) {
@@ -53,7 +69,7 @@ std::vector<BackupRow> BackupRows(const backup::Contents& contents) {
     for (const auto& [from_ms, to_ms, bytes] : log.DiscardedWrites()) {
       rows.push_back({from_ms, to_ms, "discarded",
                       absl::StrCat(HumanBytes(bytes), " of the stream of shard ", ShortName(log),
-                                   ", lost in a failover")});
+                                   ", from a replaced primary or a copy")});
     }
   }
   for (const backup::FullBackup& full : contents.fulls) rows.push_back(RowOfFull(full));
@@ -61,16 +77,24 @@ std::vector<BackupRow> BackupRows(const backup::Contents& contents) {
   return rows;
 }
 
+// A damaged full backup has a row instead.
+std::vector<absl::Status> LogFaults(const backup::Contents& contents) {
+  std::vector<absl::Status> faults;
+  for (const backup::ShardLog& log : contents.logs)
+    faults.insert(faults.end(), log.faults().begin(), log.faults().end());
+  return faults;
+}
+
 }  // namespace
 
 std::string BackupsText(const backup::Contents& contents) {
   const std::vector<BackupRow> rows = BackupRows(contents);
-  Table table({"KIND", "FROM", "TO", "NOTE"});
+  Table table({"KIND", "FROM", "TO", "SOURCE", "NOTE"});
   for (const BackupRow& row : rows)
-    table.Add(
-        {row.kind, backup::MomentText(row.first_ms), backup::MomentText(row.last_ms), row.note});
+    table.Add({row.kind, backup::MomentText(row.first_ms), backup::MomentText(row.last_ms),
+               row.source, row.note});
   std::string text = rows.empty() ? "Nothing can be restored yet.\n" : table.Render();
-  for (const absl::Status& fault : contents.log_faults)
+  for (const absl::Status& fault : LogFaults(contents))
     absl::StrAppend(&text, fault.message(), "\n");
   return text;
 }
@@ -81,10 +105,11 @@ std::string BackupsJson(const backup::Contents& contents) {
     rows.push_back({{"kind", row.kind},
                     {"from", backup::MomentText(row.first_ms)},
                     {"to", backup::MomentText(row.last_ms)},
+                    {"source", row.source},
                     {"note", row.note}});
   }
   Json faults = Json::array();
-  for (const absl::Status& fault : contents.log_faults)
+  for (const absl::Status& fault : LogFaults(contents))
     faults.push_back(std::string(fault.message()));
   return Dump({{"backups", rows}, {"faults", faults}});
 }

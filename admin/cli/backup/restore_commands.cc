@@ -49,9 +49,15 @@ struct RestoreOutput {
     json[field] = count;
     if (count > 0) absl::StrAppend(&text, sentence, "\n");
   }
+  void Warn(const std::vector<std::string>& warnings) {
+    for (const std::string& warning : warnings) {
+      json["warnings"].push_back(warning);
+      absl::StrAppend(&text, PrintableText(warning), "\n");
+    }
+  }
 
   std::string text;
-  Json json = Json::object();
+  Json json = {{"warnings", Json::array()}};
 };
 
 void DescribeMoment(const FetchedBackup& fetched, RestoreOutput* out) {
@@ -64,6 +70,7 @@ void DescribeMoment(const FetchedBackup& fetched, RestoreOutput* out) {
     absl::StrAppend(&out->text, "The moments of its slots differ by up to ", fetched.spread_ms,
                     " ms.\n");
   }
+  out->Warn(fetched.warnings);
   if (fetched.inexact.empty()) return;
   absl::StrAppend(&out->text, "These slots were moving key by key, and have keys of two moments: ",
                   fetched.inexact.ToString(), ".\n");
@@ -98,9 +105,7 @@ void DescribeRestore(const RestoreReport& report, const RestoreOptions& options,
   out->Count("users", report.users,
              absl::StrCat("Users: ", report.users, ". They have their saved passwords."));
   out->Count("settings", report.settings, absl::StrCat("Settings: ", report.settings, "."));
-  out->json["warnings"] = report.warnings;
-  for (const std::string& warning : report.warnings)
-    absl::StrAppend(&out->text, PrintableText(warning), "\n");
+  out->Warn(report.warnings);
   out->json["kept"] = report.kept;
   if (report.kept.empty()) return;
   absl::StrAppend(&out->text, "Without --replace, the target keeps its own ",
@@ -170,17 +175,22 @@ class RestoreRun {
   absl::Status FromBackup() {
     if (args_.sources.size() > 1)
       return absl::InvalidArgumentError("name one backup target, and no file besides");
-    std::optional<int64_t> at_ms;
+    UnpackOptions unpack = args_.unpack;
+    unpack.repository.store.target = args_.sources.front();
+    FetchOptions fetch{.full_folder = SplitOffFullBackup(&unpack.repository.store.target),
+                       .with_discarded = args_.with_discarded,
+                       .needs_record = !options_.without_config && args_.to_rdb.empty(),
+                       .now_ms = absl::ToUnixMillis(cli_.environment.now())};
     if (args_.at != kLatest) {
       const absl::StatusOr<int64_t> moment = backup::ParseMoment(args_.at, cli_.environment.now());
       if (!moment.ok()) return moment.status();
-      at_ms = *moment;
+      if (!fetch.full_folder.empty())
+        return absl::InvalidArgumentError("a full backup has only one moment, so leave out --at");
+      fetch.at_ms = *moment;
     }
-    UnpackOptions unpack = args_.unpack;
-    unpack.repository.store.target = args_.sources.front();
     const auto show = [this](uint64_t bytes) { line_.Show("reading: " + HumanBytes(bytes)); };
     return WithWorkbench(unpack, cli_.environment, show, [&](Workbench& bench) {
-      const absl::StatusOr<FetchedBackup> fetched = FetchBackup(bench, at_ms, args_.with_discarded);
+      const absl::StatusOr<FetchedBackup> fetched = FetchBackup(bench, fetch);
       if (!fetched.ok()) return fetched.status();
       DescribeMoment(*fetched, &out_);
       return Deliver(fetched->data);

@@ -1,0 +1,52 @@
+// Decides when a recording node takes a base. A part of RecordingMachine, and as pure.
+//
+// The primary takes the bases without which its log is useless, and those that replace a long log.
+// A replica takes the periodic ones if there is one.
+#ifndef SLOTMESH_NODE_BACKUP_BASE_SCHEDULE_H_
+#define SLOTMESH_NODE_BACKUP_BASE_SCHEDULE_H_
+
+#include <cstdint>
+
+#include "admin/repository/marks.h"
+#include "node/backup/recording_steps.h"
+
+namespace slotmesh::node {
+
+class BaseSchedule {
+ public:
+  // A log has outgrown its base at this many times its size, but not below kLogBytesMin.
+  static constexpr uint64_t kLogToBaseMax = 8;
+  static constexpr uint64_t kLogBytesMin = 64 << 20;
+  static constexpr int64_t kEarlyBasesPerPeriodMax = 24;
+
+  // Demands a base whose snapshot begins after this call.
+  void Demand() { demanded_ = true; }
+  // Each demands a base if one is due at the time of the last mark.
+  void CheckPeriod(const RecordingTick& tick, const backup::Mark& mark, bool leads);
+  void CheckLogSize(const RecordingTick& tick, const backup::Mark& mark,
+                    const backup::Audit& audit);
+  // Returns true if a base is to begin now. A base that ends unstored is repeated after a pause.
+  bool TakeDemand(int64_t monotonic_ms, bool base_runs);
+  void OnCut(int64_t mark_ms) { cut_ms_ = mark_ms; }
+  void OnStored() { running_ = false; }
+  // The last base has served its purpose, so the next one needs no pause.
+  void EndBackoff();
+
+  bool pending() const { return demanded_ || running_; }
+
+ private:
+  static constexpr int64_t kPauseMillisMin = 1000;
+  static constexpr int64_t kPauseMillisMax = 60'000;
+
+  int64_t MillisSinceBase(const backup::Mark& mark) const;
+
+  bool demanded_ = false;
+  bool running_ = false;
+  int64_t cut_ms_ = 0;    // Of this node's last base, which the primary may not know yet.
+  int64_t begun_ms_ = 0;  // Monotonic.
+  int64_t pause_ms_ = 0;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_BACKUP_BASE_SCHEDULE_H_

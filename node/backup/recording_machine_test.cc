@@ -1,0 +1,124 @@
+#include "node/backup/recording_machine.h"
+
+#include <cstdint>
+#include <optional>
+
+#include "gtest/gtest.h"
+
+namespace slotmesh::node {
+namespace {
+
+using Mode = RecordingMachine::Mode;
+
+// A standalone primary whose first base is stored.
+class RecordingMachineTest : public ::testing::Test {
+ protected:
+  RecordingMachineTest() {
+    EXPECT_TRUE(Step().takes_base);
+    EXPECT_EQ(machine_.OnSnapshotBegun(tick_.now, &base_).mark, "");
+    tick_.stored_base = base_.name;
+    Step();
+  }
+
+  RecordingOutput Step(int64_t ms = 1) {
+    tick_.now.wall_ms += ms;
+    tick_.now.monotonic_ms += ms;
+    RecordingOutput out = machine_.OnTick(tick_);
+    tick_.stored_base.reset();
+    tick_.audit.reset();
+    if (out.mark.empty()) return out;
+    mark_ = backup::Mark::Parse(out.mark).value_or(backup::Mark());
+    machine_.OnMarkAppended(tick_.now.offset += out.mark.size());
+    return out;
+  }
+  RecordingOutput AuditSucceeds(int64_t ms = 1) {
+    tick_.audit = {
+        .own = {mark_.run}, .base = base_.name, .base_bytes = 1, .restorable_ms = mark_.ms};
+    return Step(ms);
+  }
+  // This node's lineage has begun at 100.
+  void AuditFindsRival(int64_t lineage_start_ms, int64_t last_ms) {
+    tick_.audit = {.own = {mark_.run, 100}, .rival = {{kRival, lineage_start_ms, last_ms}}};
+    Step(10'000);
+  }
+  BackupStatus Status() const { return machine_.Status(tick_.now, /*connected=*/true); }
+
+  static constexpr backup::RunId kRival{0, 7, 1};
+  RecordingTick tick_{.now = {.wall_ms = 1'800'000'000'000},
+                      .settings = {10'000, 86'400'000, 604'800'000, 1 << 30},
+                      .state = backup::ShardState{.shard = backup::kStandaloneShard},
+                      .may_mark = true,
+                      .surely_primary = true};
+  RecordingMachine machine_{tick_.now, {}};
+  backup::Mark mark_;
+  backup::Base base_;
+};
+
+TEST_F(RecordingMachineTest, Safety49OnlyAnAuditMakesUploadsCount) {
+  tick_.uploaded = {{mark_.run, 0, tick_.now.offset, mark_.ms, mark_.ms}};
+  const RecordingOutput out = Step(70'000);
+  EXPECT_TRUE(out.audit.has_value());
+  EXPECT_FALSE(out.pruning.has_value());
+  EXPECT_GT(Status().age_ms, 70'000);
+  EXPECT_TRUE(AuditSucceeds().pruning.has_value());
+  EXPECT_EQ(Status().age_ms, 1);
+}
+
+TEST_F(RecordingMachineTest, ABrokenLogGetsABaseAndAWarningThatOutlastsTheRepair) {
+  tick_.audit = {.own = {mark_.run}};
+  EXPECT_TRUE(Step().takes_base);
+  tick_.stored_base = base_.name;
+  Step();
+  AuditSucceeds();
+  EXPECT_TRUE(Status().failing());
+  AuditSucceeds(RecordingMachine::kWarningMillis);
+  EXPECT_FALSE(Status().failing());
+  EXPECT_EQ(Status().gaps, 1U);
+}
+
+TEST_F(RecordingMachineTest, Safety50AYoungerRivalIsOutrankedAtOnceButOnlyWithTheLease) {
+  tick_.surely_primary = false;
+  AuditFindsRival(200, tick_.now.wall_ms);
+  EXPECT_LT(mark_.run, kRival);
+  tick_.surely_primary = true;
+  EXPECT_FALSE(Step().takes_base);
+  EXPECT_GT(mark_.run.rank(), kRival.rank());
+}
+
+TEST_F(RecordingMachineTest, Safety50APromotedReplicaIsOutrankedOnlyAfterItsEnd) {
+  for (int i = 0; i < 10; ++i) AuditFindsRival(100, tick_.now.wall_ms);
+  EXPECT_LT(mark_.run, kRival);
+  EXPECT_NE(Status().error, "");
+  const int64_t end_ms = tick_.now.wall_ms;
+  for (int i = 0; i <= AuditWatch::kSilentIntervals; ++i) AuditFindsRival(100, end_ms);
+  EXPECT_GT(mark_.run, kRival);
+}
+
+TEST_F(RecordingMachineTest, Safety50ACopyYieldsUntilAnOperatorDemandsABase) {
+  for (int i = 0; i < 2; ++i) AuditFindsRival(50, tick_.now.wall_ms);
+  EXPECT_EQ(Step(86'400'000).mark, "");
+  EXPECT_EQ(machine_.mode(), Mode::kYielded);
+  machine_.DemandBase();
+  EXPECT_TRUE(Step().takes_base);
+}
+
+TEST_F(RecordingMachineTest, ANewReplicaCausesAnUpload) {
+  EXPECT_EQ(Step().seal, RecordingOutput::Seal::kNo);
+  ++tick_.now.attachments;
+  EXPECT_EQ(Step().seal, RecordingOutput::Seal::kUpload);
+}
+
+TEST_F(RecordingMachineTest, ALogThatOutgrowsItsBaseGetsAnotherButNotTooOften) {
+  tick_.now.offset += BaseSchedule::kLogBytesMin;
+  EXPECT_FALSE(AuditSucceeds().takes_base);
+  Step(tick_.settings.base_every_ms / BaseSchedule::kEarlyBasesPerPeriodMax);
+  EXPECT_TRUE(AuditSucceeds().takes_base);
+}
+
+TEST_F(RecordingMachineTest, AShorterRetentionIsLogged) {
+  tick_.settings.keep_ms = 360'000;
+  EXPECT_TRUE(Step().warnings.at(0).starts_with("the retention falls from 7 days to 6 minutes"));
+}
+
+}  // namespace
+}  // namespace slotmesh::node

@@ -1,0 +1,106 @@
+// The inputs and outputs of RecordingMachine. Plain values.
+#ifndef SLOTMESH_NODE_BACKUP_RECORDING_STEPS_H_
+#define SLOTMESH_NODE_BACKUP_RECORDING_STEPS_H_
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "admin/repository/auditor.h"
+#include "admin/repository/records.h"
+#include "admin/repository/retention.h"
+
+namespace slotmesh::node {
+
+// The node of a shard that takes the periodic bases.
+enum class BaseTaker : uint8_t { kPrimary, kThisReplica, kAnotherReplica };
+
+// True for the one shard that looks after what all shards have in common.
+inline bool IsLead(const backup::ShardState& state) {
+  return !state.shards.empty() && state.shards.front() == state.shard;
+}
+
+// The directives backup-*.
+struct RecordingSettings {
+  int64_t upload_interval_ms = 0;
+  int64_t base_every_ms = 0;
+  int64_t keep_ms = 0;
+  uint64_t spool_limit_bytes = 0;
+};
+
+// The clocks and the replication stream at one instant.
+struct StreamPoint {
+  int64_t wall_ms = 0;  // Rounded up, because no write before a mark may be later than its time.
+  int64_t monotonic_ms = 0;
+  uint64_t offset = 0;
+  uint64_t data_offset = 0;  // The end of the last write.
+  uint64_t attachments = 0;  // Changes whenever a replica or a snapshot begins to read the stream.
+};
+
+struct SpoolUsage {
+  uint64_t bytes = 0;  // With `queued_bytes`.
+  uint64_t queued_bytes = 0;
+  bool has_due = false;    // A file is due, or a queued call will make one due.
+  std::string error = {};  // The spool discards all appends until the error is cleared.
+};
+
+struct RecordingTick {
+  StreamPoint now;
+  RecordingSettings settings;
+  std::optional<backup::ShardState> state;  // Only a primary has one.
+  bool may_mark = false;                    // The stream takes a mark now.
+  bool surely_primary = false;              // No other node can have replaced this one.
+  BaseTaker taker = BaseTaker::kPrimary;
+  SpoolUsage spool;
+  std::string error;  // Of the last upload, audit, pruning or snapshot.
+  // These three are the results since the last tick.
+  std::vector<backup::Segment> uploaded;
+  std::optional<backup::BaseName> stored_base;
+  std::optional<backup::Audit> audit;
+  bool base_runs = false;  // A base is being saved or uploaded.
+};
+
+// A driver performs these in the order of the fields. A *chain* is a part of the stream that the
+// node spools without a break.
+struct RecordingOutput {
+  enum class Seal : uint8_t { kNo, kKeep, kUpload };
+
+  std::vector<std::string> warnings;  // For the log.
+  std::vector<std::string> notices;
+  bool clears_spool_error = false;
+  bool ends_chain =
+      false;  // All files of the spool become due, because no other node may have them.
+  bool begins_chain = false;
+  std::string mark;       // If not empty, append it to the stream and call OnMarkAppended().
+  Seal seal = Seal::kNo;  // Ends the spool's open file. With kUpload, all files become due.
+  std::optional<uint64_t> drops_spool_up_to;
+  std::optional<backup::AuditRequest>
+      audit;  // Repeat it until it succeeds, or another replaces it.
+  // Skip it while the backup of any shard is behind, because the last common moment may have
+  // expired.
+  std::optional<backup::Retention> pruning;
+  bool takes_base = false;  // It replaces a running one. Call OnSnapshotBegun() at its moment.
+};
+
+struct BackupStatus {
+  // "off", "connecting", "standby", "starting", "recording", "suspended" or "stopping".
+  std::string_view phase = "off";
+  std::string target = {};
+  // On a primary: the age of the last writes that an audit has found restorable, or of the
+  // recording if there are none.
+  std::optional<int64_t> age_ms = {};
+  int64_t base_ms = 0;  // The Unix time of the shard's newest base. 0: it has none.
+  bool base_pending = false;
+  std::string error = {};    // It has lasted, and the node cannot repair it.
+  std::string warning = {};  // The node repairs this fault, or has done so lately.
+  uint64_t spool_bytes = 0;
+  uint64_t gaps = 0;
+
+  bool failing() const { return !error.empty() || !warning.empty(); }
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_BACKUP_RECORDING_STEPS_H_
