@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <system_error>
 
+#include "admin/backup/store_patience.h"
 #include "admin/repository/names.h"
 #include "admin/store/crypto.h"
 
@@ -17,7 +18,8 @@ absl::StatusOr<backup::Repository> OpenTarget(const backup::RepositoryOptions& o
       .sleep = environment.sleep,
       // Callers stop between objects, so that they can still delete after an interruption.
       .cancelled = [] { return false; },
-      .getenv = environment.getenv};
+      .getenv = environment.getenv,
+      .keeps_trying = StorePatience(environment)};
   return backup::Repository::Open(options, store,
                                   creates ? backup::RandomBytes(backup::kRepositoryIdBytes) : "");
 }

@@ -7,11 +7,13 @@
 #include "admin/cli/render.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
+#include "admin/store/store_failure.h"
 
 namespace slotmesh::admin {
 namespace {
 
 int ExitCodeOf(const absl::Status& status) {
+  if (backup::IsStoreFailure(status)) return kExitFailed;
   switch (status.code()) {
     case absl::StatusCode::kOk:
       return kExitOk;
@@ -63,7 +65,10 @@ CliEnvironment Invocation::ForText() const {
 int Invocation::Fail(const absl::Status& status) const {
   const std::string text(status.message());
   std::string advice = AdviceOf(status);
-  if (!connect.tls && HasHungUp(status)) {
+  if (backup::IsStoreFailure(status)) {
+    if (advice.empty())
+      advice = "Check that the repository is reachable, permits this access and has room.";
+  } else if (!connect.tls && HasHungUp(status)) {
     advice =
         "If that port speaks TLS, give --tls, --tls-ca, --tls-cert and --tls-key. To keep them for "
         "all commands,\nset SLOTMESH_TLS=yes, SLOTMESH_TLS_CA, SLOTMESH_TLS_CERT and "

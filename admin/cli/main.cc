@@ -13,6 +13,7 @@
 #include <functional>
 #include <iostream>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <thread>
 #include <vector>
@@ -78,11 +79,15 @@ std::shared_ptr<const std::atomic<bool>> ListenForInterrupts() {
   return interrupted;
 }
 
-// For a command that asks again and again: signals act as usual until it asks first.
+// For a command that asks again and again: signals act as usual until it asks first. Thread-safe.
 std::function<bool()> Interrupted() {
-  return [interrupted = std::shared_ptr<const std::atomic<bool>>()]() mutable {
-    if (interrupted == nullptr) interrupted = ListenForInterrupts();
-    return interrupted->load();
+  struct Listener {
+    std::once_flag started;
+    std::shared_ptr<const std::atomic<bool>> interrupted;
+  };
+  return [listener = std::make_shared<Listener>()] {
+    std::call_once(listener->started, [&] { listener->interrupted = ListenForInterrupts(); });
+    return listener->interrupted->load();
   };
 }
 

@@ -8,7 +8,6 @@ cc_folder(
         "//slots",
         "@absl",
         "@boost",
-        "@openssl",
     ],
 )
 

@@ -1,31 +1,27 @@
 #include "admin/http/https_get.h"
 
-#include <memory>
 #include <utility>
 
-#include "admin/http/http_client.h"
+#include "admin/http/curl_session.h"
 #include "slots/host_port.h"
 #include "slots/strings.h"
 
 namespace slotmesh::admin {
 
 absl::StatusOr<HttpsReply> HttpsGet(const HttpsRequest& request) {
-  const auto client = HttpClient::Make({.host = request.host,
-                                        .port = request.port,
-                                        .ca_file = request.ca_file,
-                                        .timeout = request.timeout});
-  if (!client.ok()) return client.status();
-  const std::string authority = JoinHostPort(request.host, request.port);
+  const absl::StatusOr<HttpSend> send = OpenCurlSession([] { return false; });
+  if (!send.ok()) return send.status();
+  const Url url{.authority = JoinHostPort(request.host, request.port), .path = request.path};
   absl::StatusOr<HttpReply> reply =
-      (*client)->Send({.method = "GET",
-                       .target = request.path,
-                       .headers = {{"host", authority},
-                                   {"authorization", "Bearer " + request.bearer_token},
-                                   {"accept", "application/json"}},
-                       .reply_bytes_max = kHttpsBodyBytesMax});
+      (*send)({.url = url,
+               .headers = {{"authorization", "Bearer " + request.bearer_token},
+                           {"accept", "application/json"}},
+               .transport = {.ca_file = request.ca_file},
+               .timeout = request.timeout,
+               .reply_bytes_max = kHttpsBodyBytesMax});
   if (reply.ok()) return HttpsReply{reply->status, std::move(reply->body)};
-  return absl::UnavailableError(
-      StrCat("GET https://", authority, request.path, " failed: ", reply.status().message()));
+  if (absl::IsFailedPrecondition(reply.status())) return reply.status();
+  return absl::UnavailableError(StrCat("GET ", url.Text(), " failed: ", reply.status().message()));
 }
 
 }  // namespace slotmesh::admin

@@ -29,7 +29,8 @@ struct HttpsReply {
   std::string body;
 };
 
-// FAILED_PRECONDITION if `ca_file` is unusable. UNAVAILABLE if no complete reply arrives in time.
+// FAILED_PRECONDITION if `ca_file` or libcurl is unusable.
+// UNAVAILABLE if no complete reply arrives in time.
 absl::StatusOr<HttpsReply> HttpsGet(const HttpsRequest& request);
 
 }  // namespace slotmesh::admin

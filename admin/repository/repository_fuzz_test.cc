@@ -10,8 +10,6 @@
 #include "admin/repository/names.h"
 #include "admin/repository/records.h"
 #include "admin/repository/time_text.h"
-#include "admin/store/s3_credentials.h"
-#include "admin/store/s3_replies.h"
 #include "slots/check.h"
 
 namespace slotmesh::backup {
@@ -38,9 +36,6 @@ void CheckParsers(std::string_view text) {
              .Open("never sealed", std::string(text))
              .ok());
   ParseMoment(text, absl::UnixEpoch()).IgnoreError();
-  ParseCredentials(text, "default").IgnoreError();
-  ParseListing(std::string(text));
-  ParseError(std::string(text));
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 # The places that hold backups: a folder, or a bucket of S3.
-load("//bazel:folder.bzl", "cc_folder", "cc_tests")
+load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
+load("//bazel:fuzz.bzl", "fuzz_test")
 load("//bazel:optimisation.bzl", "COLD")
 
 cc_folder(
@@ -12,12 +13,26 @@ cc_folder(
         "//node/resp",
         "//slots",
         "@absl",
-        "@boost",
+        "@nlohmann_json",
         "@openssl",
     ],
 )
 
+cc_testing(
+    name = "testing",
+    deps = [":store"],
+)
+
 cc_tests(
     name = "unit_tests",
+    deps = [
+        ":store",
+        ":testing",
+    ],
+)
+
+fuzz_test(
+    name = "store_fuzz_test",
+    corpus = glob(["corpus/*.bin"]),
     deps = [":store"],
 )

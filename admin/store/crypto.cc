@@ -68,6 +68,14 @@ std::string HmacSha256(std::string_view key, std::string_view text) {
   return code;
 }
 
+std::optional<std::string> Md5(std::string_view text) {
+  std::string sum(EVP_MAX_MD_SIZE, '\0');
+  unsigned size = 0;
+  if (EVP_Digest(text.data(), text.size(), Unsigned(sum.data()), &size, EVP_md5(), nullptr) != 1)
+    return std::nullopt;
+  return sum.substr(0, size);
+}
+
 std::string RandomBytes(size_t count) {
   std::string bytes(count, '\0');
   CHECK(RAND_bytes(Unsigned(bytes.data()), static_cast<int>(count)) == 1);

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <initializer_list>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -15,7 +16,8 @@ inline constexpr size_t kGcmTagBytes = 16;
 // The hash of the concatenated parts.
 std::string Sha256(std::initializer_list<std::string_view> parts);
 std::string HmacSha256(std::string_view key, std::string_view text);
-std::string RandomBytes(size_t count);  // Unpredictable.
+std::optional<std::string> Md5(std::string_view text);  // Absent if OpenSSL is in FIPS mode.
+std::string RandomBytes(size_t count);                  // Unpredictable.
 
 // AES-256-GCM with a constant nonce. REQUIRES: `key` has 32 bytes, and encrypts only this text.
 // Appends the ciphertext and its tag, which also covers `associated`, to *out.

@@ -37,6 +37,7 @@ class FolderStore final : public ObjectStore {
 
   absl::Status Put(const std::string& name, std::string_view bytes) override;
   absl::StatusOr<std::string> Get(const std::string& name) override;
+  absl::StatusOr<bool> Has(const std::string& name) override;
   absl::StatusOr<std::vector<std::string>> List(const std::string& folder) override;
   absl::Status Delete(const std::string& name) override;
   std::string Locate(const std::string& name) const override {
@@ -89,6 +90,13 @@ absl::StatusOr<std::string> FolderStore::Get(const std::string& name) {
   }
   bytes.resize(filled);
   return bytes;
+}
+
+absl::StatusOr<bool> FolderStore::Has(const std::string& name) {
+  const std::string path = Locate(name);
+  if (access(path.c_str(), F_OK) == 0) return true;
+  if (errno == ENOENT) return false;
+  return FileError("read", path, errno);
 }
 
 absl::StatusOr<std::vector<std::string>> FolderStore::List(const std::string& folder) {

@@ -34,12 +34,16 @@ struct StoreOptions {
   friend bool operator==(const StoreOptions&, const StoreOptions&) = default;
 };
 
+using GetVariable = std::function<std::optional<std::string>(const char*)>;
+
 // The outside world. The store calls these on the thread that uses it.
 struct StoreEnvironment {
   std::function<absl::Time()> now;
   std::function<void(absl::Duration)> sleep;
   std::function<bool()> cancelled;  // Once it is true, a call fails instead of waiting.
-  std::function<std::optional<std::string>(const char*)> getenv;
+  GetVariable getenv;
+  // Decides on each further retry of a request that has failed for some seconds. Null: none.
+  std::function<bool(const absl::Status& cause, absl::Duration waited)> keeps_trying = nullptr;
 };
 
 class ObjectStore {
@@ -48,8 +52,10 @@ class ObjectStore {
 
   // The object appears complete and durable, or not at all.
   virtual absl::Status Put(const std::string& name, std::string_view bytes) = 0;
-  // NOT_FOUND if there is no such object.
+  // NOT_FOUND if there is no such object. DATA_LOSS if it is archived.
   virtual absl::StatusOr<std::string> Get(const std::string& name) = 0;
+  // Costs one small request. An archived object exists.
+  virtual absl::StatusOr<bool> Has(const std::string& name) = 0;
   // The names of the objects and folders directly in `folder`, without that prefix, in any order.
   virtual absl::StatusOr<std::vector<std::string>> List(const std::string& folder) = 0;
   // OK if there is no such object.

@@ -1,4 +1,4 @@
-// Chooses the kind of store for a target.
+// Chooses the kind of store for a repository.
 #ifndef SLOTMESH_ADMIN_STORE_OPEN_STORE_H_
 #define SLOTMESH_ADMIN_STORE_OPEN_STORE_H_
 
@@ -13,8 +13,8 @@ namespace slotmesh::backup {
 // INVALID_ARGUMENT for a mistyped URL, which would pass for a relative path.
 absl::Status CheckTargetForm(const std::string& target);
 
-// Does not contact the target yet. INVALID_ARGUMENT for a malformed target or endpoint, and for
-// missing credentials.
+// Contacts no server yet. INVALID_ARGUMENT for a malformed setting, and for missing credentials.
+// All stores of the process share their temporary credentials, so reopening one costs no request.
 absl::StatusOr<std::unique_ptr<ObjectStore>> OpenStore(const StoreOptions& options,
                                                        const StoreEnvironment& environment);
 

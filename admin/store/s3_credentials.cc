@@ -1,75 +1,52 @@
 #include "admin/store/s3_credentials.h"
 
-#include <unistd.h>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <utility>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/strip.h"
-#include "admin/view/text_file.h"
-#include "node/resp/text_lines.h"
+#include "admin/store/visit_xml.h"
 #include "slots/strings.h"
 
 namespace slotmesh::backup {
 namespace {
 
-std::string Unquoted(absl::string_view value) {
-  value = absl::StripAsciiWhitespace(value);
-  const bool quoted = value.size() >= 2 && value.front() == value.back() &&
-                      (value.front() == '"' || value.front() == '\'');
-  return std::string(quoted ? value.substr(1, value.size() - 2) : value);
+using CredentialFields = std::map<std::string, std::string>;
+
+absl::StatusOr<S3Credentials> CredentialsFromFields(CredentialFields fields) {
+  S3Credentials found{fields["AccessKeyId"], fields["SecretAccessKey"], fields["SessionToken"]};
+  if (found.token.empty()) found.token = fields["Token"];
+  if (!found.complete())
+    return absl::FailedPreconditionError("the reply lacks AccessKeyId or SecretAccessKey");
+  const std::string& expiry = fields["Expiration"];
+  if (!expiry.empty() && !absl::ParseTime(absl::RFC3339_full, expiry, &found.expiry, nullptr))
+    return absl::FailedPreconditionError("the reply's Expiration is no time of RFC 3339");
+  return found;
 }
 
 }  // namespace
 
-absl::StatusOr<S3Credentials> ParseCredentials(std::string_view text, std::string_view profile) {
-  S3Credentials found;
-  bool applies = true;
-  for (const std::string_view whole : node::TextLines(text)) {
-    absl::string_view line = absl::StripAsciiWhitespace(ToAbsl(whole));
-    if (absl::ConsumePrefix(&line, "[")) {
-      absl::ConsumePrefix(&line, "profile ");
-      applies = Unquoted(line.substr(0, line.find(']'))) == profile;
-      continue;
-    }
-    absl::ConsumePrefix(&line, "export ");
-    const size_t equals = line.find('=');
-    if (!applies || equals == absl::string_view::npos) continue;
-    const std::string name = absl::AsciiStrToLower(Unquoted(line.substr(0, equals)));
-    const std::string value = Unquoted(line.substr(equals + 1));
-    if (name == "aws_access_key_id") found.id = value;
-    if (name == "aws_secret_access_key") found.secret = value;
-    if (name == "aws_session_token") found.token = value;
+absl::StatusOr<S3Credentials> CredentialsFromJson(std::string_view json) {
+  const auto object = nlohmann::json::parse(json, nullptr, /*allow_exceptions=*/false);
+  if (!object.is_object()) return absl::FailedPreconditionError("the reply is no JSON object");
+  if (const auto version = object.find("Version"); version != object.end() && *version != 1)
+    return absl::FailedPreconditionError("the reply's Version is not 1");
+  CredentialFields fields;
+  for (const auto& item : object.items()) {
+    if (item.value().is_string()) fields[item.key()] = item.value().get<std::string>();
   }
-  if (!found.id.empty() && !found.secret.empty()) return found;
-  return absl::InvalidArgumentError(
-      StrCat("it has no ", found.id.empty() ? "aws_access_key_id" : "aws_secret_access_key",
-             " for the profile '", profile, "'"));
+  return CredentialsFromFields(std::move(fields));
 }
 
-absl::StatusOr<S3Credentials> FindCredentials(const std::string& file,
-                                              const StoreEnvironment& environment) {
-  const auto variable = [&](const char* name) {
-    return Unquoted(environment.getenv(name).value_or(""));
-  };
-  std::string path = file;
-  if (path.empty()) {
-    S3Credentials given{variable("AWS_ACCESS_KEY_ID"), variable("AWS_SECRET_ACCESS_KEY"),
-                        variable("AWS_SESSION_TOKEN")};
-    if (!given.id.empty() && !given.secret.empty()) return given;
-    path = environment.getenv("AWS_SHARED_CREDENTIALS_FILE")
-               .value_or(variable("HOME") + "/.aws/credentials");
-    if (access(path.c_str(), F_OK) != 0) {
-      return absl::InvalidArgumentError(
-          "there are no credentials for S3: name a credentials file, or set AWS_ACCESS_KEY_ID and "
-          "AWS_SECRET_ACCESS_KEY");
-    }
-  }
-  const absl::StatusOr<std::string> text = admin::ReadSmallFile(path);
-  absl::StatusOr<S3Credentials> found =
-      text.ok() ? ParseCredentials(*text, environment.getenv("AWS_PROFILE").value_or("default"))
-                : text.status();
-  if (found.ok()) return found;
-  return absl::InvalidArgumentError(
-      StrCat("cannot use the credentials file ", path, ": ", found.status().message()));
+absl::StatusOr<S3Credentials> CredentialsFromXml(std::string_view xml) {
+  CredentialFields fields;
+  const bool formed = VisitXml(xml, [&fields](std::string_view path, std::string_view text) {
+    const size_t slash = path.rfind('/');
+    if (!path.substr(0, slash).ends_with("/Credentials")) return;
+    fields[std::string(path.substr(slash + 1))] = ToStd(absl::StripAsciiWhitespace(ToAbsl(text)));
+  });
+  if (!formed) return absl::FailedPreconditionError("the reply is no XML document");
+  return CredentialsFromFields(std::move(fields));
 }
 
 }  // namespace slotmesh::backup

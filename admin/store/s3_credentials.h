@@ -1,4 +1,6 @@
-// Finds the access key for S3. No error quotes a line of the file.
+// An access key of AWS, and the documents in which services and programs deliver one.
+//
+// No error quotes a document. Pure functions.
 #ifndef SLOTMESH_ADMIN_STORE_S3_CREDENTIALS_H_
 #define SLOTMESH_ADMIN_STORE_S3_CREDENTIALS_H_
 
@@ -6,23 +8,25 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
-#include "admin/store/object_store.h"
+#include "absl/time/time.h"
 
 namespace slotmesh::backup {
 
 struct S3Credentials {
+  bool complete() const { return !id.empty() && !secret.empty(); }
+
   std::string id;
   std::string secret;
-  std::string token;  // Only temporary credentials have one.
+  std::string token = {};  // Only temporary credentials have one.
+  absl::Time expiry = absl::InfiniteFuture();
+
+  friend bool operator==(const S3Credentials&, const S3Credentials&) = default;
 };
 
-// Accepts the credentials file of AWS, and lines such as "export AWS_ACCESS_KEY_ID=...". Lines
-// before the first section count for every profile. An error's message is the cause alone.
-absl::StatusOr<S3Credentials> ParseCredentials(std::string_view text, std::string_view profile);
-
-// Uses the first that exists: `file`, the variables of AWS, and the default file of AWS.
-absl::StatusOr<S3Credentials> FindCredentials(const std::string& file,
-                                              const StoreEnvironment& environment);
+// Reads the output of a credential process, or the reply of a container's or an instance's service.
+absl::StatusOr<S3Credentials> CredentialsFromJson(std::string_view json);
+// Reads a reply of STS.
+absl::StatusOr<S3Credentials> CredentialsFromXml(std::string_view xml);
 
 }  // namespace slotmesh::backup
 

@@ -1,67 +1,71 @@
 #include "admin/store/s3_replies.h"
 
-#include <boost/property_tree/xml_parser.hpp>
-#include <sstream>
+#include <algorithm>
+
+#include "absl/strings/str_replace.h"
+#include "admin/http/url.h"
+#include "admin/store/visit_xml.h"
+#include "admin/view/plain_text.h"
+#include "slots/strings.h"
 
 namespace slotmesh::backup {
 namespace {
 
-using Tree = boost::property_tree::ptree;
+constexpr size_t kErrorBodyBytesMax = 64 << 10;
+constexpr size_t kCauseBytesMax = 400;
 
-// The parser recurses for each open element.
-bool MayNestDeeply(const std::string& xml) {
-  constexpr int kDepthMax = 16;
-  int depth = 0;
-  for (size_t open = xml.find('<'); open != std::string::npos; open = xml.find('<', open + 1)) {
-    const size_t close = xml.find_first_of("<>", open + 1);
-    if (close == std::string::npos || xml[close] == '<') return true;
-    if (xml[open + 1] == '/') {
-      --depth;
-    } else if (xml[open + 1] != '?' && xml[close - 1] != '/') {
-      ++depth;
-    }
-    if (depth > kDepthMax || depth < 0) return true;
-  }
-  return false;
-}
-
-// Empty if `xml` is malformed.
-Tree ParseXml(const std::string& xml) {
-  Tree tree;
-  if (MayNestDeeply(xml)) return tree;
-  std::istringstream stream(xml);
-  try {
-    boost::property_tree::read_xml(stream, tree);
-  } catch (const boost::property_tree::ptree_error&) {
-    tree.clear();
-  }
-  return tree;
-}
-
-std::string TextOf(const Tree& tree, const char* path) {
-  const auto child = tree.get_child_optional(path);
-  return child.has_value() ? child->data() : "";
+bool IsTransient(int status, std::string_view code) {
+  constexpr std::string_view kCodes[] = {
+      "BadDigest",        "IDPCommunicationError", "InternalError",      "KMS.ThrottlingException",
+      "OperationAborted", "RequestTimeout",        "ServiceUnavailable", "SlowDown",
+      "Throttling",       "ThrottlingException"};
+  constexpr int kStatuses[] = {408, 429};
+  constexpr int kNotImplemented = 501;
+  return (status >= 500 && status != kNotImplemented) ||
+         std::ranges::count(kStatuses, status) > 0 || std::ranges::count(kCodes, code) > 0;
 }
 
 }  // namespace
 
-std::optional<S3Page> ParseListing(const std::string& xml) {
-  const Tree tree = ParseXml(xml);
-  const auto result = tree.get_child_optional("ListBucketResult");
-  if (!result.has_value()) return std::nullopt;
+std::optional<S3Page> ParseListing(std::string_view xml) {
   S3Page page;
-  for (const auto& [element, child] : *result) {
-    if (element == "Contents") page.keys.push_back(TextOf(child, "Key"));
-    if (element == "CommonPrefixes") page.keys.push_back(TextOf(child, "Prefix"));
-  }
-  if (TextOf(*result, "IsTruncated") != "true") return page;
-  page.next = TextOf(*result, "NextContinuationToken");
-  return page.next.empty() ? std::nullopt : std::optional(std::move(page));
+  bool is_listing = false;
+  bool truncated = false;
+  const bool formed = VisitXml(xml, [&](std::string_view path, std::string_view text) {
+    if (path == "/ListBucketResult/Contents/Key" ||
+        path == "/ListBucketResult/CommonPrefixes/Prefix") {
+      page.keys.emplace_back(text);
+    }
+    if (path == "/ListBucketResult/IsTruncated") truncated = text == "true";
+    if (path == "/ListBucketResult/NextContinuationToken") page.next = text;
+    if (path == "/ListBucketResult") is_listing = true;
+  });
+  if (!formed || !is_listing || (truncated && page.next.empty())) return std::nullopt;
+  if (!truncated) page.next.clear();
+  return page;
 }
 
-S3Error ParseError(const std::string& xml) {
-  const Tree tree = ParseXml(xml);
-  return {TextOf(tree, "Error.Code"), TextOf(tree, "Error.Message")};
+S3Error ParseError(std::string_view xml) {
+  S3Error error;
+  const auto take = [&error](std::string_view path, std::string_view text) {
+    if (path.ends_with("/Error/Code")) error.code = text;
+    if (path.ends_with("/Error/Message")) error.message = text;
+    if (path.ends_with("/Error/Region")) error.region = text;
+  };
+  return xml.size() <= kErrorBodyBytesMax && VisitXml(xml, take) ? error : S3Error();
+}
+
+absl::Status StatusOfError(int http_status, const S3Error& error,
+                           std::initializer_list<std::string_view> secrets) {
+  std::string message = error.message;
+  for (const std::string_view secret : secrets) {
+    absl::StrReplaceAll({{ToAbsl(secret), "..."}, {admin::UriEncoded(secret), "..."}}, &message);
+  }
+  const std::string cause = StrCat("HTTP ", http_status, error.code.empty() ? "" : " ", error.code,
+                                   message.empty() ? "" : ": ", message);
+  return {IsTransient(http_status, error.code) ? absl::StatusCode::kUnavailable
+                                               : absl::StatusCode::kFailedPrecondition,
+          admin::PrintableText(cause.substr(0, kCauseBytesMax))};
 }
 
 }  // namespace slotmesh::backup

@@ -1,6 +1,5 @@
 // Keeps objects in a bucket of S3, or of a service with the same interface.
 //
-// It repeats a request after a network error, and after the errors that S3 documents as transient.
 // It needs no conditional writes and no multipart uploads.
 #ifndef SLOTMESH_ADMIN_STORE_S3_STORE_H_
 #define SLOTMESH_ADMIN_STORE_S3_STORE_H_
@@ -8,14 +7,17 @@
 #include <memory>
 
 #include "absl/status/statusor.h"
+#include "admin/http/http_call.h"
+#include "admin/store/aws_settings.h"
+#include "admin/store/credential_cache.h"
 #include "admin/store/object_store.h"
 
 namespace slotmesh::backup {
 
-inline constexpr int kS3TriesMax = 6;  // They take about 6 s if each fails at once.
-
-// REQUIRES: IsS3Target(options.target).
-absl::StatusOr<std::unique_ptr<ObjectStore>> OpenS3Store(const StoreOptions& options,
+// Sends nothing yet. `cache` outlives the store. REQUIRES: IsS3Target(settings.options().target).
+absl::StatusOr<std::unique_ptr<ObjectStore>> OpenS3Store(const AwsSettings& settings,
+                                                         CredentialCache& cache,
+                                                         const admin::HttpSend& send,
                                                          const StoreEnvironment& environment);
 
 }  // namespace slotmesh::backup

@@ -1,30 +1,21 @@
-// Signs requests to S3 with AWS Signature Version 4, in the Authorization header. Pure functions.
+// Signs requests with AWS Signature Version 4, in the Authorization header. A pure function.
 //
 // Source: Amazon S3 API Reference, "Signature Calculations for the Authorization Header".
 #ifndef SLOTMESH_ADMIN_STORE_SIGV4_H_
 #define SLOTMESH_ADMIN_STORE_SIGV4_H_
 
-#include <map>
 #include <string>
-#include <string_view>
 
 #include "absl/time/time.h"
-#include "admin/http/http_client.h"
+#include "admin/http/http_call.h"
 #include "admin/store/s3_credentials.h"
 
 namespace slotmesh::backup {
 
-struct S3Request {
-  std::string method;
-  std::string path;                               // Not escaped.
-  std::map<std::string, std::string> query = {};  // Not escaped.
-  std::string_view body = {};
-};
-
-// `host` is the value of the Host header. The result borrows the request's body.
-admin::HttpClient::Request Sign(const S3Request& request, const std::string& host,
-                                const std::string& region, const S3Credentials& credentials,
-                                absl::Time now);
+// The signature covers the body and all headers of `call`. `service` is "s3" or "sts".
+// REQUIRES: the query comes from EncodedParameters().
+admin::HttpCall Sign(admin::HttpCall call, const std::string& service, const std::string& region,
+                     const S3Credentials& credentials, absl::Time now);
 
 }  // namespace slotmesh::backup
 

@@ -9,10 +9,10 @@ namespace {
 
 // The example "GET Bucket (List Objects)" of the S3 API Reference.
 TEST(Sigv4Test, GivesTheSignatureOfTheReference) {
-  const admin::HttpClient::Request request =
-      Sign({.method = "GET", .path = "/", .query = {{"prefix", "J"}, {"max-keys", "2"}}},
-           "examplebucket.s3.amazonaws.com", "us-east-1",
-           {"AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY"},
+  const admin::HttpCall request =
+      Sign({.url = {.authority = "examplebucket.s3.amazonaws.com",
+                    .query = admin::EncodedParameters({{"prefix", "J"}, {"max-keys", "2"}})}},
+           "s3", "us-east-1", {"AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY"},
            absl::FromUnixSeconds(1369353600));
   std::string headers;
   for (const auto& [name, value] : request.headers) headers += value + "\n";

@@ -285,9 +285,12 @@ void Recorder::SetSource(const std::string& source) {
 
 void Recorder::ConfigureWorkers() {
   const Config& config = engine_.config;
-  access_.repository = {{target(), config.backup_s3_endpoint, config.backup_s3_region,
-                         config.backup_s3_credentials_file, config.backup_s3_ca_file},
-                        config.backup_key_file};
+  access_.repository = {
+      {target(), config.backup_s3_endpoint, config.backup_s3_region,
+       config.backup_s3_credentials_file, config.backup_s3_ca_file, config.backup_s3_profile,
+       config.backup_s3_addressing, config.backup_s3_proxy, config.backup_s3_sse,
+       config.backup_s3_sse_kms_key_id},
+      config.backup_key_file};
   access_.sets_up = false;
   bases_.worker().Configure(access_);
   access_.sets_up = leads_ && state_.has_value() && IsLead(*state_);

@@ -17,15 +17,28 @@ backup-key-file:
   meaning: The file with the key that encrypts the continuous backup.
 backup-rate-limit:
   meaning: Bytes per second for the upload of a snapshot. 0 means no limit.
+backup-s3-addressing:
+  values: "`auto`, `path` or `virtual`"
+  meaning: Whether the path or the host name of a request names the bucket.
 backup-s3-ca-file:
   meaning: The certificate of the S3 server's authority, instead of those of the system.
 backup-s3-credentials-file:
-  meaning: A credentials file of AWS, instead of the variables of the node's environment.
+  meaning: A credentials file of AWS, whose keys replace all other sources of credentials.
 backup-s3-endpoint:
   values: a URL without a login
   meaning: The S3 server, if it is not that of AWS.
+backup-s3-profile:
+  meaning: The profile in the node's files of AWS.
+backup-s3-proxy:
+  values: a URL without a login, or `none`
+  meaning: The proxy for S3, instead of that of the node's environment.
 backup-s3-region:
   meaning: The region of the bucket.
+backup-s3-sse:
+  values: "`AES256`, `aws:kms` or `aws:kms:dsse`"
+  meaning: The server-side encryption that each upload requests.
+backup-s3-sse-kms-key-id:
+  meaning: The KMS key for server-side encryption.
 backup-spool-limit:
   meaning: The disk space for writes that the target lacks. Beyond it, the backup gets a gap.
 backup-target:

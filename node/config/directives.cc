@@ -119,7 +119,7 @@ constexpr Directive AlwaysActive(std::string_view name) {
 
 // INFO and the log show these addresses.
 const char* CheckNoLogin(std::string_view url) {
-  return url.find('@') == std::string_view::npos ? nullptr : "put the credentials into a file";
+  return url.find('@') == url.npos ? nullptr : "put the credentials into a file or the environment";
 }
 
 const char* CheckBackupTarget(std::string_view target) {
@@ -380,6 +380,11 @@ constexpr Directive kTable[] = {
     Text("backup-s3-credentials-file", "", kNotBackedUp, kLive,
          &Config::backup_s3_credentials_file),
     Text("backup-s3-ca-file", "", kNotBackedUp, kLive, &Config::backup_s3_ca_file),
+    Text("backup-s3-profile", "", kNotBackedUp, kLive, &Config::backup_s3_profile),
+    Text("backup-s3-addressing", "", kNotBackedUp, kLive, &Config::backup_s3_addressing),
+    Text("backup-s3-proxy", "", kNotBackedUp, kLive, &Config::backup_s3_proxy, &CheckNoLogin),
+    Text("backup-s3-sse", "", kNotBackedUp, kLive, &Config::backup_s3_sse),
+    Text("backup-s3-sse-kms-key-id", "", kNotBackedUp, kLive, &Config::backup_s3_sse_kms_key_id),
 
     // Replication.
     Special("replicaof", "slaveof", kMultiArg | kImmutable, kLive, fields::kReplicaOf),
@@ -583,10 +588,7 @@ static_assert(NamesAreUniqueAndLowerCase());
 absl::Span<const Directive> AllDirectives() { return kTable; }
 
 const Directive* FindDirective(std::string_view name) {
-  std::string lower(name);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c | 0x20);
-  }
+  const std::string lower = absl::AsciiStrToLower(ToAbsl(name));
   const auto found =
       std::lower_bound(kIndex.begin(), kIndex.end(), std::string_view(lower),
                        [](const IndexEntry& entry, std::string_view n) { return entry.name < n; });

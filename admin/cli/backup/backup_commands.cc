@@ -17,6 +17,7 @@
 #include "admin/backup/verify.h"
 #include "admin/cli/backup/backup_options.h"
 #include "admin/cli/backup/backup_report.h"
+#include "admin/cli/backup/s3_directives.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/copy_support.h"
 #include "admin/cli/table.h"
@@ -120,6 +121,7 @@ std::string PathForNodes(std::string path) {
 // An option that is not given returns to the nodes' own value, unless the recording only `changes`.
 // The retention always stays, because a shorter one deletes history.
 absl::StatusOr<Recording::Settings> RecordingSettings(const Invocation& cli,
+                                                      const Recording& recording,
                                                       const BackupArguments& args, bool changes) {
   Recording::Settings settings;
   const auto set = [&](const char* name, const std::string& value) {
@@ -137,18 +139,11 @@ absl::StatusOr<Recording::Settings> RecordingSettings(const Invocation& cli,
   const absl::StatusOr<uint64_t> rate = ParseRateLimit(args.rate_limit);
   if (!rate.ok()) return rate.status();
   const backup::StoreOptions& store = args.unpack.repository.store;
-  const auto or_variable = [&](const std::string& value, const char* variable) {
-    return value.empty() && backup::IsS3Target(store.target)
-               ? cli.environment.getenv(variable).value_or("")
-               : value;
-  };
   set("backup-target", PathForNodes(store.target));
   set("backup-rate-limit", args.rate_limit.empty() ? "" : absl::StrCat(*rate));
   set("backup-key-file", PathForNodes(args.unpack.repository.key_file));
-  set("backup-s3-endpoint", or_variable(store.s3_endpoint, "AWS_ENDPOINT_URL"));
-  set("backup-s3-region", or_variable(store.s3_region, "AWS_REGION"));
-  set("backup-s3-credentials-file", PathForNodes(store.s3_credentials_file));
-  set("backup-s3-ca-file", PathForNodes(store.s3_ca_file));
+  const absl::Status added = AddS3Directives(store, recording, changes, cli.environment, &settings);
+  if (!added.ok()) return added;
   return settings;
 }
 
@@ -281,7 +276,8 @@ int StartRecording(const Invocation& cli, const BackupArguments& args) {
         absl::FailedPreconditionError("a continuous backup to " + first.target + " is running"),
         "End it first with slotmesh backup stop."));
   }
-  absl::StatusOr<Recording::Settings> settings = RecordingSettings(cli, args, first.runs());
+  absl::StatusOr<Recording::Settings> settings =
+      RecordingSettings(cli, recording, args, first.runs());
   if (!settings.ok()) return cli.Fail(settings.status());
   if (first.runs()) (*settings)["backup-target"] = first.target;
   if (!AgreesToRetention(cli, recording, *settings, args.yes))

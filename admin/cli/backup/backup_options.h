@@ -29,7 +29,24 @@ inline void AddRepositoryOptions(backup::RepositoryOptions* into, std::vector<Op
        {.name = "--s3-ca-file",
         .value = &into->store.s3_ca_file,
         .help = "Certificate of the store's authority (PEM)",
-        .completes = Completes::kFile}});
+        .completes = Completes::kFile},
+       {.name = "--s3-profile",
+        .value = &into->store.s3_profile,
+        .help = "A profile in the files of AWS (or AWS_PROFILE)"},
+       {.name = "--s3-addressing",
+        .value = &into->store.s3_addressing,
+        .help = "Whether the path or a virtual host names the bucket",
+        .choices = {"auto", "path", "virtual"}},
+       {.name = "--s3-proxy",
+        .value = &into->store.s3_proxy,
+        .help = "URL of a proxy, or none (or HTTPS_PROXY and HTTP_PROXY)"},
+       {.name = "--s3-sse",
+        .value = &into->store.s3_sse,
+        .help = "Server-side encryption of uploads",
+        .choices = {"AES256", "aws:kms", "aws:kms:dsse"}},
+       {.name = "--s3-sse-kms-key-id",
+        .value = &into->store.s3_sse_kms_key_id,
+        .help = "The KMS key for server-side encryption"}});
 }
 
 inline void AddUnpackOptions(UnpackOptions* into, std::vector<Option>* options) {

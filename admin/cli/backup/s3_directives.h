@@ -1,0 +1,23 @@
+// Turns the tool's settings for S3 into the directives that `backup start` gives the nodes.
+//
+// Endpoint, region and addressing describe the bucket, so the nodes get what `backup now` would
+// use. Profile, proxy, CAs and credentials describe a machine, so the nodes get only options.
+#ifndef SLOTMESH_ADMIN_CLI_BACKUP_S3_DIRECTIVES_H_
+#define SLOTMESH_ADMIN_CLI_BACKUP_S3_DIRECTIVES_H_
+
+#include "absl/status/status.h"
+#include "admin/backup/recording.h"
+#include "admin/session/environment.h"
+#include "admin/store/object_store.h"
+
+namespace slotmesh::admin {
+
+// Adds the directives `backup-s3-*` to *settings, and warns of variables that the nodes do not get.
+// What is not set returns to the nodes' own value, unless the recording only `changes`.
+absl::Status AddS3Directives(const backup::StoreOptions& options, const Recording& recording,
+                             bool changes, const CliEnvironment& environment,
+                             Recording::Settings* settings);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_CLI_BACKUP_S3_DIRECTIVES_H_

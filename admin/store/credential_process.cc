@@ -1,0 +1,107 @@
+#include "admin/store/credential_process.h"
+
+#include <fcntl.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <vector>
+
+#include "absl/cleanup/cleanup.h"
+#include "node/resp/split_args.h"
+#include "slots/strings.h"
+
+namespace slotmesh::backup {
+namespace {
+
+constexpr absl::Duration kProcessPollPeriod = absl::Milliseconds(10);
+
+// The child inherits no socket, and no blocked or ignored signal.
+absl::StatusOr<pid_t> SpawnWithOutput(std::vector<std::string> words, int output) {
+  std::vector<char*> argv(words.size() + 1);
+  for (size_t i = 0; i < words.size(); ++i) argv[i] = words[i].data();
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
+  posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
+  posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
+  posix_spawnattr_t attributes;
+  posix_spawnattr_init(&attributes);
+  sigset_t signals;
+  sigemptyset(&signals);
+  posix_spawnattr_setsigmask(&attributes, &signals);
+  sigfillset(&signals);
+  posix_spawnattr_setsigdefault(&attributes, &signals);
+  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
+  pid_t child = 0;
+  const int error = posix_spawnp(&child, argv[0], &actions, &attributes, argv.data(), environ);
+  posix_spawnattr_destroy(&attributes);
+  posix_spawn_file_actions_destroy(&actions);
+  if (error == 0) return child;
+  return absl::FailedPreconditionError(
+      StrCat("cannot start ", words[0], ": ", std::strerror(error)));
+}
+
+// Returns false beyond the limit. REQUIRES: `pipe` does not block.
+bool DrainPipe(int pipe, std::string* output) {
+  std::array<char, 4096> chunk{};
+  while (output->size() <= kProcessOutputBytesMax) {
+    const ssize_t size = read(pipe, chunk.data(), chunk.size());
+    if (size <= 0) return true;
+    output->append(chunk.data(), static_cast<size_t>(size));
+  }
+  return false;
+}
+
+// Waits for the child and not for the pipe, which a daemon of the child may keep open.
+absl::StatusOr<std::string> AwaitOutput(pid_t child, int pipe,
+                                        const StoreEnvironment& environment) {
+  const absl::Time deadline = environment.now() + kProcessTimeMax;
+  std::string output;
+  int status = 0;
+  bool ended = false;
+  bool fits = true;
+  while (!ended && fits && !environment.cancelled() && environment.now() < deadline) {
+    environment.sleep(kProcessPollPeriod);
+    ended = waitpid(child, &status, WNOHANG) != 0;
+    fits = DrainPipe(pipe, &output);
+  }
+  if (!ended) {
+    kill(child, SIGKILL);
+    while (waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
+    }
+  }
+  if (!fits) return absl::FailedPreconditionError("its output is too large");
+  if (!ended) return absl::FailedPreconditionError("it did not end in time");
+  if (status == 0) return output;
+  return absl::FailedPreconditionError(StrCat("it ended with ",
+                                              WIFEXITED(status)
+                                                  ? StrCat("exit code ", WEXITSTATUS(status))
+                                                  : StrCat("signal ", WTERMSIG(status)),
+                                              ". Run it by hand to see its messages"));
+}
+
+}  // namespace
+
+absl::StatusOr<std::string> RunCredentialProcess(const std::string& command,
+                                                 const StoreEnvironment& environment) {
+  const auto words = node::SplitArgs(command);
+  if (!words.has_value() || words->empty())
+    return absl::FailedPreconditionError("its command has unbalanced quotes");
+  std::array<int, 2> ends{};
+  if (pipe2(ends.data(), O_CLOEXEC) != 0) return absl::UnavailableError(std::strerror(errno));
+  const absl::Cleanup closer = [ends] {
+    for (const int end : ends) close(end);
+  };
+  fcntl(ends[0], F_SETFL, O_NONBLOCK);
+  const absl::StatusOr<pid_t> child = SpawnWithOutput(*words, ends[1]);
+  if (!child.ok()) return child.status();
+  return AwaitOutput(*child, ends[0], environment);
+}
+
+}  // namespace slotmesh::backup
