@@ -202,8 +202,7 @@ absl::StatusOr<HttpReply> CurlSession::Send(const HttpCall& call) {
     curl_.slist_free_all(lines);
   };
   HttpHeaders headers = call.headers;
-  // An empty value removes a header that libcurl would add.
-  for (const char* const name : {"content-type", "expect"}) headers.try_emplace(name);
+  headers.try_emplace("content-type");  // An empty value removes the header that libcurl adds.
   for (const auto& [name, value] : headers) {
     if (std::ranges::any_of(value, absl::ascii_iscntrl))
       return absl::FailedPreconditionError(StrCat("the header ", name, " has a control character"));
