@@ -9,7 +9,7 @@ import subprocess
 from collections.abc import Iterable
 from typing import Any
 
-from harness import ends
+from harness import NO_METADATA, ends
 from harness.waits import PATIENCE, wait_until
 
 _PR_SET_PDEATHSIG = 1
@@ -19,6 +19,10 @@ _LIBC = ctypes.CDLL("libc.so.6", use_errno=True)
 def die_with_parent():
     """For preexec_fn: the kernel kills the child when the thread that started it ends."""
     _LIBC.prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
+
+
+def _without_metadata(environment: dict[str, str] | None) -> dict[str, str]:
+    return {**(os.environ if environment is None else environment), **NO_METADATA}
 
 
 def children_of(pid: int) -> list[int]:
@@ -73,7 +77,7 @@ class Process:
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=subprocess.STDOUT,
-                env=self._environment,
+                env=_without_metadata(self._environment),
                 preexec_fn=die_with_parent,
             )
 
@@ -137,6 +141,7 @@ class Process:
 def complete(command: Iterable[object], **options: Any) -> subprocess.CompletedProcess[str]:
     """subprocess.run in text mode. A crash of the server or the tool fails the test."""
     words = [str(word) for word in command]
+    options["env"] = _without_metadata(options.get("env"))
     done = subprocess.run(words, text=True, check=False, preexec_fn=die_with_parent, **options)
     ends.judge_command(words, done.returncode, (done.stdout or "") + (done.stderr or ""))
     return done

@@ -12,6 +12,7 @@ import shutil
 import subprocess
 import unittest
 
+from harness import EMPTY_ENV
 from harness.process import children_of, die_with_parent, run
 
 SUITES = {12: "bookworm", 13: "trixie"}
@@ -24,7 +25,8 @@ _OPTIONS = (
     "--variant=apt",
     "--mode=root",
     "--skip=cleanup/apt",
-    '--customize-hook=chroot "$1" apt-get install -y --download-only adduser debconf libssl3',
+    '--customize-hook=chroot "$1" apt-get install -y --download-only adduser debconf libssl3'
+    " libcurl4",
     f'--customize-hook=echo "user:x:1000:1000::{HOME}:/bin/sh" >>"$1/etc/passwd"',
     '--customize-hook=echo "user:x:1000:" >>"$1/etc/group"',
     f'--customize-hook=install -d -o 1000 -g 1000 "$1{HOME}"',
@@ -108,7 +110,7 @@ class Sandbox:
         """The words that run a shell script in the sandbox."""
         return [
             "nsenter", f"--target={self._pid}", "--mount", "--pid", "--root", "--wd",
-            "env", "-i", "PATH=/usr/local/bin:/usr/sbin:/usr/bin",
+            *EMPTY_ENV, "PATH=/usr/local/bin:/usr/sbin:/usr/bin",
             f"HOME={self._home}", "DEBIAN_FRONTEND=noninteractive",
             "setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups",
             "bash", "-ec", f"cd; {script}",

@@ -21,6 +21,7 @@ VALKEY_FOLDER = conda_folder(VALKEY_PACKAGE)
 # The newer Redis that benchmarks and e2e/peer_data use. e2e/install_valkey installs it too.
 REDIS_PACKAGE = "redis-server=8.8.0"
 RCLONE_PACKAGE = "rclone=1.73.3"  # The S3 server of the tests of backups.
+SEAWEED_PACKAGE = "seaweedfs=4.18"  # A second one, for the stage faults.
 
 
 @dataclasses.dataclass(frozen=True)

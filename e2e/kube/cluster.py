@@ -12,7 +12,7 @@ import shutil
 from collections.abc import Iterator
 from pathlib import Path
 
-from harness import network, roots
+from harness import EMPTY_ENV, network, roots
 from harness.process import run
 from harness.waits import wait_until
 from kube import dns, image, kubelet_port, programs
@@ -77,7 +77,7 @@ class Cluster:
         variables.update(PATH=":".join([*self._tools, os.defpath]), HOME=str(self._folder),
                          KUBECONFIG=str(self._plane.kubeconfig))
         settings = [f"{name}={value}" for name, value in variables.items()]
-        return run(["env", "-i", *settings, "bash", "-eo", "pipefail", "-c", script],
+        return run([*EMPTY_ENV, *settings, "bash", "-eo", "pipefail", "-c", script],
                    timeout=60, check=check, stdin="", folder=self._folder)
 
     def endpoints(self, service: str, namespace: str) -> list[tuple[str, int]]:

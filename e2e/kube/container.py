@@ -14,6 +14,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import BinaryIO
 
+from harness import EMPTY_ENV, NO_METADATA
 from harness.network import Host
 from harness.process import children_of
 from harness.roots import Sandbox
@@ -68,7 +69,7 @@ class Container:
         root.mkdir(parents=True, exist_ok=True)
         (folder / "fstab").write_text(_mount_table(launch, root))
         variables = [f"{name}={value}" for name, value in launch.environment.items()]
-        start = ["env", "-i", *variables, "/usr/bin/setpriv", "--no-new-privs", "/usr/bin/unshare",
+        start = [*EMPTY_ENV, *variables, "/usr/bin/setpriv", "--no-new-privs", "/usr/bin/unshare",
                  f"--root={root}", f"--wd={launch.image.config['WorkingDir']}", *self._identity,
                  *launch.command]
         script = (f"echo {launch.hostname} >/proc/sys/kernel/hostname\n"
@@ -118,6 +119,6 @@ class Container:
             raise ProcessLookupError(f"the container of {self._launch.hostname} has ended")
         enter = ["/usr/bin/setpriv", "--no-new-privs", "/usr/bin/nsenter", f"--target={self._pid}",
                  "--mount", "--uts", "--pid", "--net", "--root", "--wd", *self._identity]
-        return subprocess.Popen([*enter, *command], env=self._launch.environment,
+        return subprocess.Popen([*enter, *command], env=self._launch.environment | NO_METADATA,
                                 stdin=stdin, stdout=log or subprocess.PIPE,
                                 stderr=log or subprocess.PIPE)

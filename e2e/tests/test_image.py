@@ -26,6 +26,7 @@ printf '[storage]\ndriver="vfs"\ngraphroot="/var/lib/pod"\nrunroot="/run/pod"\n'
 cat >containers.conf <<END
 [containers]
 default_ulimits=["nofile=$(ulimit -Hn):$(ulimit -Hn)", "nproc=1000:1000"]
+env=["AWS_EC2_METADATA_DISABLED=true"]
 log_driver="k8s-file"
 [network]
 network_config_dir="/run/networks"

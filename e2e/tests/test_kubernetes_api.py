@@ -9,6 +9,7 @@ import ssl
 import threading
 from pathlib import Path
 
+from harness import EMPTY_ENV
 from harness.process import run
 from harness.suite import E2eTest, slotmesh_only
 from kube.storage import ZONE_LABEL
@@ -65,7 +66,7 @@ class KubernetesApiTest(E2eTest):
     def pod_zone(self, trusted, host="127.0.0.1", server_name=None):
         """What the command prints if the pod's ca.crt has only the authority `trusted`."""
         Path(self.path("ca.crt")).write_text(Path(self.path(f"{trusted}.crt")).read_text())
-        return run(["env", "-i", f"KUBERNETES_SERVICE_HOST={host}",
+        return run([*EMPTY_ENV, f"KUBERNETES_SERVICE_HOST={host}",
                     f"KUBERNETES_SERVICE_PORT={self.serve(server_name)}", self.settings.cli_binary,
                     "pod-zone", "machine", "--service-account", self.folder], check=False)
 
