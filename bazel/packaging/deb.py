@@ -18,7 +18,8 @@ from release import ROOT, SOURCES, PackageError, Release, run
 _DEBIAN = SOURCES / "debian"
 # Both releases have these libraries under the same name, and Debian's security updates cover them.
 _FROM_SYSTEM = (
-    *libraries.GLIBC, *libraries.CXX_RUNTIME, "libssl.so.3", "libcrypto.so.3", "libz.so.1"
+    *libraries.GLIBC, *libraries.CXX_RUNTIME, "libssl.so.3", "libcrypto.so.3", "libz.so.1",
+    libraries.CURL,
 )
 _NODE_UNIT = ROOT / "node" / "slotmesh-node.service"
 

@@ -1,7 +1,7 @@
 """Builds the container image from this machine's Debian packages, with no registry and no root.
 
 The result has the layout of `docker save`, which podman and Docker both load. Unlike the OCI
-layout, it can carry a health check. The image has glibc, dash and tini besides slotmesh.
+layout, it can carry a health check. The image has glibc, dash, tini and CAs besides slotmesh.
 """
 
 import hashlib
@@ -24,6 +24,18 @@ _SCRIPTS = {"slotmesh-entrypoint": "usr/bin", "slotmesh-health": "usr/bin",
             "slotmesh": "usr/local/bin", "own-port": "usr/libexec/slotmesh"}
 # Modules that were built for a glibc before 2.34 name the last three.
 _GLIBC = (*libraries.GLIBC, "libpthread.so.0", "libdl.so.2", "librt.so.1")
+# This machine's own bundle may have private CAs, which the image must not trust.
+_PUBLIC_CAS = Path("/usr/share/ca-certificates/mozilla")
+
+
+def _add_ca_bundle(root: Path) -> Path:
+    """Returns one of the files that the bundle consists of."""
+    certificates = sorted(_PUBLIC_CAS.glob("*.crt"))
+    if not certificates:
+        raise PackageError(f"{_PUBLIC_CAS} is missing: install bazel/packaging/packages.txt")
+    files.write(root / "etc/ssl/certs/ca-certificates.crt",
+                b"".join(path.read_bytes().rstrip() + b"\n" for path in certificates))
+    return certificates[0]
 
 
 def _fill(release: Release, root: Path) -> None:
@@ -37,7 +49,7 @@ def _fill(release: Release, root: Path) -> None:
         # bazel/arm64 unpacks the foreign programs there.
         foreign = Path("/usr", architecture.triplet, "bin", native.name)
         files.copy(foreign if architecture.foreign else native, root / target, 0o755)
-    from_debian = [*system, *_PROGRAMS.values(), *records.SYSTEM_FILES]
+    from_debian = [*system, *_PROGRAMS.values(), *records.SYSTEM_FILES, _add_ca_bundle(root)]
     packages = prefix.add_programs(release, root / "usr", also_licensed=from_debian)
     records.write(root, packages, architecture)
     prefix.add_module_sdk(root / "usr")

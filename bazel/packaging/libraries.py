@@ -6,14 +6,16 @@ import re
 import shutil
 import sys
 import urllib.parse
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 from pathlib import Path
 
 import files
 from release import PackageError, Release, run
 
 # The parts of glibc. They must match the system's dynamic loader.
-GLIBC = ("libc.so.6", "libm.so.6")
+GLIBC = ("libc.so.6", "libm.so.6", "libresolv.so.2")
+# The programs load it with dlopen. A system's own build may not fit the OpenSSL that they bring.
+CURL = "libcurl.so.4"
 CXX_RUNTIME = ("libstdc++.so.6", "libgcc_s.so.1")
 COMMON_LICENSES = Path("/usr/share/common-licenses")
 # One header of each library whose code is inside the programs, and in no shared library.
@@ -49,15 +51,16 @@ class DebianPackage:
         return f"https://snapshot.debian.org/package/{self.source}/{version}/"
 
 
-def needed_by(release: Release) -> dict[str, Path]:
+def needed_by(release: Release, from_system: Container[str]) -> dict[str, Path]:
     """The files of the direct and indirect dependencies, by the name that the loader looks for."""
+    curl = {} if CURL in from_system else {CURL: Path("/lib", release.architecture.triplet, CURL)}
     # ldd runs the loader in the same way, but cannot use an emulator.
     listing = "".join(
         release.run(release.architecture.loader, "--list", p, LD_LIBRARY_PATH="", LD_PRELOAD="")
-        for p in (release.node, release.cli)
+        for p in (release.node, release.cli, *curl.values())
     )
     found = re.findall(r"^\s*([^/\s]+) => (/\S+)", listing, re.M)
-    return {name: Path(path) for name, path in sorted(found)}
+    return {name: Path(path) for name, path in sorted(found) if name not in from_system} | curl
 
 
 def glibc_needed_by(paths: Iterable[Path]) -> str:

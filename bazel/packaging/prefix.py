@@ -40,9 +40,7 @@ def add_programs(
             run(strip, target)
         run("patchelf", "--set-rpath", f"$ORIGIN/../{LIBRARIES}", target)
     from_debian = list(also_licensed)
-    for name, source in libraries.needed_by(release).items():
-        if name in from_system:
-            continue
+    for name, source in libraries.needed_by(release, from_system).items():
         target = prefix / LIBRARIES / name
         if runtime and name in libraries.CXX_RUNTIME:
             files.copy(runtime / "lib" / name, target)

@@ -5,6 +5,7 @@ import re
 from pathlib import Path
 
 import yaml
+from harness import EMPTY_ENV
 from harness.process import run
 from harness.recording import RULES
 from harness.suite import E2eTest, slotmesh_only
@@ -36,7 +37,7 @@ RELEASED_VALUES = {
 class KubernetesFilesTest(E2eTest):
     def with_helm(self, *words, check=True):
         path = f"{programs.folder(programs.HELM)}:{os.defpath}"
-        return run(["env", "-i", f"PATH={path}", f"HOME={self.folder}", *words], check=check)
+        return run([*EMPTY_ENV, f"PATH={path}", f"HOME={self.folder}", *words], check=check)
 
     def objects(self, values):
         file = Path(self.path("values.yaml"))
@@ -90,6 +91,19 @@ class KubernetesFilesTest(E2eTest):
         mounted = {one["mountPath"]: secrets.get(one["name"])
                    for one in pod["containers"][0]["volumeMounts"]}
         self.assertEqual((mounted["/etc/slotmesh-s3"], mounted["/etc/slotmesh-backup"]), ("c", "k"))
+
+    def test_backups_can_use_a_role_a_private_ca_and_a_kms_key(self) -> None:
+        role = {"eks.amazonaws.com/role-arn": "arn"}
+        values = {"serviceAccountAnnotations": role, "backup": {
+            "s3Profile": "p", "s3Addressing": "virtual", "s3Proxy": "none", "s3Sse": "aws:kms",
+            "s3SseKmsKeyId": "k", "caSecretName": "ca"}}
+        self.assertEqual([line for line in self.directives(values) if line.startswith("backup")], [
+            'backup-s3-profile "p"', 'backup-s3-addressing "virtual"', 'backup-s3-proxy "none"',
+            'backup-s3-sse "aws:kms"', 'backup-s3-sse-kms-key-id "k"',
+            "backup-s3-ca-file /etc/slotmesh-s3-ca/ca.crt"])
+        self.assertIn({"name": "slotmesh-s3-ca", "secret": {"secretName": "ca"}},
+                      self.pod(values)["volumes"])
+        self.assertEqual(self.rendered(values)["ServiceAccount"]["metadata"]["annotations"], role)
 
     def test_directives_change_the_pods_and_the_size_does_not(self):
         usual, larger, other = (self.rendered(values)["StatefulSet"]["spec"] for values in (

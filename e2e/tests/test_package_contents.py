@@ -2,17 +2,25 @@
 
 import email
 import filecmp
+import os
 import re
+import shutil
 import urllib.parse
 from pathlib import Path
 
-from harness import dist
+from harness import EMPTY_ENV, dist, roots
+from harness.fake_aws import FakeAws
 from harness.process import run
+from harness.s3 import ACCESS_KEY, SECRET_KEY
 from harness.settings import ROOT
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
+from harness.tls import DAY, issue_certificate
 from kube import image
 
 DOCUMENTS = "share/doc/slotmesh"
+# The archive is tested with Red Hat's path.
+CA_BUNDLES = {"image": "etc/ssl/certs/ca-certificates.crt",
+              "archive": "etc/pki/tls/certs/ca-bundle.crt"}
 
 
 @slotmesh_only("slotmesh's packages")
@@ -43,6 +51,35 @@ class PackageContentsTest(E2eTest):
                 target = (page.parent / link).resolve()
                 self.assertTrue(target.exists() and documents.resolve() in target.parents,
                                 f"{page} links to {link}")
+
+    def test_the_image_has_the_public_cas_and_no_others(self) -> None:
+        public = Path("/usr/share/ca-certificates/mozilla").iterdir()
+        self.assertEqual(set((self.image / CA_BUNDLES["image"]).read_text().split()),
+                         {word for path in public for word in path.read_text().split()})
+        self.assertTrue((self.image / "var/lib/dpkg/status.d/ca-certificates").exists())
+
+    def test_the_debian_package_names_libcurl_and_the_cas(self) -> None:
+        for field, name in (("Depends", "libcurl4"), ("Recommends", "ca-certificates")):
+            self.assertIn(name, run(["dpkg-deb", "--field", dist.built(self, dist.DEB), field]))
+
+    @cases("archive", "image")
+    def test_glibc_and_a_ca_bundle_suffice_for_s3_with_the(self, kind: str) -> None:
+        roots.require("chroot")
+        root = Path(self.path(f"root-{kind}"))
+        shutil.copytree(self.image, root, ignore=shutil.ignore_patterns("usr", "ssl"))
+        shutil.copytree(self.prefix(kind), root / "usr", copy_function=os.link, symlinks=True)
+        certificate = issue_certificate(self.path("s3"), DAY)
+        server = FakeAws(certificate, "https")
+        self.addCleanup(server.close)
+        # Without /proc, the loader needs to be told the program's folder.
+        words = [*EMPTY_ENV, "LD_ORIGIN_PATH=/usr/bin", f"AWS_ACCESS_KEY_ID={ACCESS_KEY}",
+                 f"AWS_SECRET_ACCESS_KEY={SECRET_KEY}", shutil.which("chroot"), root,
+                 "/usr/bin/slotmesh", "backup", "list", "s3://bucket/shop",
+                 "--s3-endpoint", server.endpoint]
+        self.assertIn("install the system's CA certificates", run(words, check=False))
+        (root / CA_BUNDLES[kind]).parent.mkdir(parents=True)
+        shutil.copy(certificate["tls-cert-file"], root / CA_BUNDLES[kind])
+        self.assertIn("has no backup", run(words, check=False))
 
     def test_the_image_names_its_system(self) -> None:
         for name in ("etc/os-release", "etc/debian_version"):

@@ -48,7 +48,14 @@ backup:
   keepDays: 7
   s3Endpoint: ""  # The default is AWS.
   s3Region: ""
-  # The Secret whose key `credentials` is a credentials file of AWS.
+  s3Profile: ""
+  s3Addressing: ""  # path or virtual
+  s3Proxy: ""
+  s3Sse: ""  # AES256, aws:kms or aws:kms:dsse
+  s3SseKmsKeyId: ""
+  # The Secret whose key `ca.crt` has the store's CA. The default is the public CAs.
+  caSecretName: ""
+  # The Secret whose key `credentials` is a credentials file of AWS. The default is the pod's role.
   credentialsSecretName: ""
   # The Secret whose key `key` encrypts the backups. Keep a copy outside the cluster.
   keySecretName: ""
@@ -100,6 +107,7 @@ tolerations: []
 priorityClassName: ""
 podAnnotations: {}
 podLabels: {}
+serviceAccountAnnotations: {}  # Such as eks.amazonaws.com/role-arn, for backups.
 
 # The node runs as any user that can write to its volume. "" or null removes a field.
 podSecurityContext:

@@ -109,6 +109,24 @@ backup-s3-endpoint {{ quote . }}
 {{- with .s3Region }}
 backup-s3-region {{ quote . }}
 {{- end }}
+{{- with .s3Profile }}
+backup-s3-profile {{ quote . }}
+{{- end }}
+{{- with .s3Addressing }}
+backup-s3-addressing {{ quote . }}
+{{- end }}
+{{- with .s3Proxy }}
+backup-s3-proxy {{ quote . }}
+{{- end }}
+{{- with .s3Sse }}
+backup-s3-sse {{ quote . }}
+{{- end }}
+{{- with .s3SseKmsKeyId }}
+backup-s3-sse-kms-key-id {{ quote . }}
+{{- end }}
+{{- if .caSecretName }}
+backup-s3-ca-file /etc/slotmesh-s3-ca/ca.crt
+{{- end }}
 {{- if .credentialsSecretName }}
 backup-s3-credentials-file /etc/slotmesh-s3/credentials
 {{- end }}

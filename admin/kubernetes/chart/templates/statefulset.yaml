@@ -5,7 +5,7 @@
 {{- $secret := include "slotmesh.secret" . -}}
 {{- $strictZones := or .Values.strictZones .Values.strictPlacement | default false -}}
 {{- $backup := .Values.backup | default dict -}}
-{{- $backupSecrets := dict "slotmesh-s3" $backup.credentialsSecretName "slotmesh-backup" $backup.keySecretName -}}
+{{- $backupSecrets := dict "slotmesh-s3" $backup.credentialsSecretName "slotmesh-backup" $backup.keySecretName "slotmesh-s3-ca" $backup.caSecretName -}}
 {{- $copiesModules := false -}}
 {{- range .Values.modules }}{{ if .image }}{{ $copiesModules = true }}{{ end }}{{ end -}}
 apiVersion: apps/v1
