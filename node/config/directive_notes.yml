@@ -18,8 +18,7 @@ backup-key-file:
 backup-rate-limit:
   meaning: Bytes per second for the upload of a snapshot. 0 means no limit.
 backup-s3-addressing:
-  values: "`auto`, `path` or `virtual`"
-  meaning: Whether the path or the host name of a request names the bucket.
+  meaning: With `virtual`, the host name of a request names the bucket. With `path`, its path does.
 backup-s3-ca-file:
   meaning: The certificate of the S3 server's authority, instead of those of the system.
 backup-s3-credentials-file:
@@ -35,8 +34,7 @@ backup-s3-proxy:
 backup-s3-region:
   meaning: The region of the bucket.
 backup-s3-sse:
-  values: "`AES256`, `aws:kms` or `aws:kms:dsse`"
-  meaning: The server-side encryption that each upload requests.
+  meaning: The server-side encryption of uploads, which is `AES256`, `aws:kms` or `aws:kms:dsse`.
 backup-s3-sse-kms-key-id:
   meaning: The KMS key for server-side encryption.
 backup-spool-limit:
