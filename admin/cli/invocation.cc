@@ -7,11 +7,13 @@
 #include "admin/cli/render.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
+#include "admin/store/store_failure.h"
 
 namespace slotmesh::admin {
 namespace {
 
 int ExitCodeOf(const absl::Status& status) {
+  if (backup::IsStoreFailure(status)) return kExitFailed;
   switch (status.code()) {
     case absl::StatusCode::kOk:
       return kExitOk;
@@ -63,13 +65,17 @@ CliEnvironment Invocation::ForText() const {
 int Invocation::Fail(const absl::Status& status) const {
   const std::string text(status.message());
   std::string advice = AdviceOf(status);
-  const bool untrusted = advice.empty() && absl::StrContains(text, "certificate verify failed");
-  if (!connect.tls && HasHungUp(status)) {
+  int code = ExitCodeOf(status);
+  if (backup::IsStoreFailure(status)) {
+    if (advice.empty())
+      advice = "Check that the repository is reachable, permits this access and has room.";
+  } else if (!connect.tls && HasHungUp(status)) {
     advice =
         "If that port speaks TLS, give --tls, --tls-ca, --tls-cert and --tls-key. To keep them for "
         "all commands,\nset SLOTMESH_TLS=yes, SLOTMESH_TLS_CA, SLOTMESH_TLS_CERT and "
         "SLOTMESH_TLS_KEY, or use a profile.";
-  } else if (untrusted) {
+  } else if (advice.empty() && absl::StrContains(text, "certificate verify failed")) {
+    if (code == kExitUnreachable) code = kExitRefused;
     advice = "Check that --tls-ca names the authority of the node's certificate.";
   } else if (advice.empty() && IsUnreachable(status)) {
     advice =
@@ -77,7 +83,7 @@ int Invocation::Fail(const absl::Status& status) const {
   }
   if (json) environment.out(ErrorJson(text, advice));
   environment.err(absl::StrCat("slotmesh: ", text, "\n", advice, advice.empty() ? "" : "\n"));
-  return untrusted && IsUnreachable(status) ? kExitRefused : ExitCodeOf(status);
+  return code;
 }
 
 absl::Status Invocation::CheckCanAsk(const std::string& what) const {
