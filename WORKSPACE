@@ -137,6 +137,11 @@ system_library(
 )
 
 system_library(
+    name = "expat",
+    packages = ["expat"],
+)
+
+system_library(
     name = "jemalloc",
     packages = ["jemalloc"],
 )

@@ -42,7 +42,7 @@ class FullBackupRun {
                                 static_cast<uint32_t>(environment.random()))) {}
 
   absl::StatusOr<StoredBackup> Run(LayoutFinder& finder);
-  // Deletes what a failed run has stored, as far as the target lets it.
+  // Deletes what a failed run has stored, as far as the repository lets it.
   void Discard();
 
  private:

@@ -36,7 +36,7 @@ struct FullBackupOptions {
 };
 
 struct StoredBackup {
-  std::string location;  // Of its folder in the target.
+  std::string location;  // Of its folder in the repository.
   backup::FullManifest manifest;
 };
 

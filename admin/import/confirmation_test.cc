@@ -39,7 +39,7 @@ TEST_F(ConfirmationTest, WaitsForEachBatchOnceAReplicaAppears) {
   EXPECT_EQ(Begin(), Step::kAwaitReplica);
 }
 
-TEST_F(ConfirmationTest, ASilentReplicaThatReturnsGetsTheWholePatienceAgain) {
+TEST_F(ConfirmationTest, Safety52ASilentReplicaThatReturnsGetsTheWholePatienceAgain) {
   FindReplica();
   StaySilent();
   EXPECT_EQ(Error("WRONGTYPE the key is a list"), Step::kSwapConnections);

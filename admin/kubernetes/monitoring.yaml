@@ -276,7 +276,7 @@ spec:
         severity: warning
     - alert: SlotmeshBackupBehind
       annotations:
-        description: backup_error in INFO persistence names the cause. Repair the target.
+        description: backup_error or backup_warning in INFO persistence names the cause.
         summary: The continuous backup of {{ $labels.instance }} fails or is behind
       expr: slotmesh_backup_restorable_age_seconds > 60 or slotmesh_backup_failing ==
         1

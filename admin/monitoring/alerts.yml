@@ -279,7 +279,7 @@ groups:
           severity: warning
         annotations:
           summary: "The continuous backup of {{ $labels.instance }} fails or is behind"
-          description: "backup_error in INFO persistence names the cause. Repair the target."
+          description: "backup_error or backup_warning in INFO persistence names the cause."
 
       # --- Certificates ---
 

@@ -1,4 +1,4 @@
-// Any bytes from a target or a user are read or refused, and what is read survives writing.
+// Any bytes from a repository or a user are read or refused, and what is read survives writing.
 #include <cstddef>
 #include <cstdint>
 #include <optional>

@@ -13,6 +13,7 @@ cc_folder(
         "//node/resp",
         "//slots",
         "@absl",
+        "@expat",
         "@nlohmann_json",
         "@openssl",
     ],

@@ -84,6 +84,8 @@ absl::Status FolderStore::Put(const std::string& name, std::string_view bytes) {
   // Two machines may store the same object at the same time.
   const std::string temporary = StrCat(Locate(name), ".", absl::BytesToHexString(RandomBytes(8)));
   const auto file = node::CreateOutputFile(Locate(name), temporary, /*sync_as_it_grows=*/false);
+  const std::string folder = std::filesystem::path(temporary).parent_path();
+  if (!file.ok() && access(folder.c_str(), W_OK) != 0) return FileError("write to", folder, errno);
   const absl::Status written = file.ok() ? (*file)->Write(bytes) : file.status();
   return written.ok() ? (*file)->Commit() : written;
 }

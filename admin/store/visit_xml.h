@@ -1,4 +1,4 @@
-// Reads the texts of an XML document in one pass, without a tree and without recursion.
+// Reads the texts of an XML document with Expat, in one pass and without a tree.
 //
 // It ignores attributes, and refuses a document type. A pure function.
 #ifndef SLOTMESH_ADMIN_STORE_VISIT_XML_H_

@@ -345,7 +345,7 @@ class ContinuousBackupTest(BackupTest):
                        "check reports the target")
             self.assertIn("restorable up to", self.tool("check", node=node))
             error = self.json("backup", "stop", node=node, code=1)["error"]
-            self.assertIn("the target lacks the last", error)
+            self.assertIn("the repository lacks the last", error)
             os.remove(self.target)
             os.rename(self.target + ".away", self.target)
             self.checkpoint(node)

@@ -2,9 +2,11 @@
 
 import os
 import time
+import unittest
 from pathlib import Path
 
 from harness.backups import QUICK, BackupTest, moment_text
+from harness.process import complete
 from harness.suite import slotmesh_only
 from harness.waits import wait_until
 
@@ -110,3 +112,12 @@ class DamagedRepositoryTest(BackupTest):
         self.assertIn("is encrypted", self.tool(*now, "--key-file", key))
         self.restore(node, "--key-file", self.write("key", ("k" * 40 + "\r\n") * 2))
         self.assertIn("not encrypted", self.tool("backup", "now", "--to", self.target + "-plain"))
+
+    @unittest.skipUnless(os.geteuid() == 0, "only root can give a folder to another user")
+    def test_the_owner_of_a_forbidden_folder_is_named(self):
+        self.backup("now", node=self.standalone())
+        os.chown(self.target, 4321, 4321)
+        done = complete(["setpriv", "--bounding-set=-all", "--inh-caps=-all",
+                         self.settings.cli_binary, "backup", "list", self.target],
+                        capture_output=True)
+        self.assertIn(f"{self.target} belongs to user 4321", done.stderr)

@@ -1,7 +1,7 @@
 // A node's part in backups. It starts and ends a Recorder as backup-target says, and serves the
 // snapshots of `slotmesh backup now`.
 //
-// Engine thread only. Borrows its environment. Without a target it has no thread and no file.
+// Engine thread only. Borrows its environment. Without a repository it has no thread and no file.
 #ifndef SLOTMESH_NODE_BACKUP_BACKUPS_H_
 #define SLOTMESH_NODE_BACKUP_BACKUPS_H_
 

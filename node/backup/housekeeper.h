@@ -14,7 +14,7 @@
 #include "absl/status/statusor.h"
 #include "admin/repository/auditor.h"
 #include "admin/repository/retention.h"
-#include "node/backup/target_worker.h"
+#include "node/backup/repository_worker.h"
 #include "node/persist/local_file.h"
 #include "node/snapshot/buffer_account.h"
 
@@ -35,8 +35,8 @@ class Housekeeper {
   Housekeeper(Clock& clock, BufferAccount buffers)
       : clock_(clock), buffers_(std::move(buffers)), worker_(clock, [this] { return Step(); }) {}
 
-  TargetWorker& worker() { return worker_; }
-  const TargetWorker& worker() const { return worker_; }
+  RepositoryWorker& worker() { return worker_; }
+  const RepositoryWorker& worker() const { return worker_; }
 
   // Each of these replaces an earlier request of its kind that is not done. Null cancels a base.
   void StoreBase(std::shared_ptr<BaseUpload> upload);
@@ -80,7 +80,7 @@ class Housekeeper {
   Requests requests_;
   uint64_t rate_limit_ = 0;
   Results results_;
-  TargetWorker worker_;  // Last, because its thread uses the other members.
+  RepositoryWorker worker_;  // Last, because its thread uses the other members.
 };
 
 }  // namespace slotmesh::node

@@ -9,9 +9,9 @@
 
 #include "absl/status/statusor.h"
 #include "admin/repository/names.h"
+#include "node/backup/repository_worker.h"
 #include "node/backup/spool.h"
 #include "node/backup/spool_notes.h"
-#include "node/backup/target_worker.h"
 #include "node/snapshot/buffer_account.h"
 
 namespace slotmesh::node {
@@ -28,8 +28,8 @@ class LogUploader {
         buffers_(std::move(buffers)),
         worker_(clock, [this] { return Step(); }) {}
 
-  TargetWorker& worker() { return worker_; }
-  const TargetWorker& worker() const { return worker_; }
+  RepositoryWorker& worker() { return worker_; }
+  const RepositoryWorker& worker() const { return worker_; }
   // The segments that were stored since the last call.
   std::vector<backup::Segment> TakeUploaded();
 
@@ -41,7 +41,7 @@ class LogUploader {
   const BufferAccount buffers_;
   std::mutex mutex_;
   std::vector<backup::Segment> uploaded_;
-  TargetWorker worker_;  // Last, because its thread uses the other members.
+  RepositoryWorker worker_;  // Last, because its thread uses the other members.
 };
 
 }  // namespace slotmesh::node

@@ -254,7 +254,7 @@ void Recorder::Close() {
 }
 
 bool Recorder::Drained() const {
-  const TargetWorker::State worker = uploader_.worker().state();
+  const RepositoryWorker::State worker = uploader_.worker().state();
   return !worker.connected || !worker.error.empty() || !spool_.usage().has_due;
 }
 

@@ -86,7 +86,7 @@ class Recorder final : private StreamTap {
   const Environment env_;
   Engine& engine_;
   const SpoolNotes& notes_;
-  TargetAccess access_;
+  RepositoryAccess access_;
   RecordingMachine machine_;
   std::optional<uint64_t> spooled_;  // The end of the chain. Absent without one.
   bool mark_scheduled_ = false;

@@ -38,10 +38,10 @@ backup-s3-sse:
 backup-s3-sse-kms-key-id:
   meaning: The KMS key for server-side encryption.
 backup-spool-limit:
-  meaning: The disk space for writes that the target lacks. Beyond it, the backup gets a gap.
+  meaning: The disk space for writes that the repository lacks. Beyond it, the backup gets a gap.
 backup-target:
   values: an absolute path, or `s3://BUCKET/PREFIX`
-  meaning: Turns on the continuous backup to this target.
+  meaning: Turns on the continuous backup to this repository.
 backup-upload-interval:
   meaning: Milliseconds between two uploads of a shard's writes.
 cluster-auto-rebalance:

@@ -120,7 +120,7 @@ int BackUpNow(const Invocation& cli, const BackupArguments& args) {
   return kExitOk;
 }
 
-// A node has another working directory than the tool. A final slash makes no other target.
+// A node has another working directory than the tool. A final slash makes no other repository.
 std::string PathForNodes(std::string path) {
   std::error_code ignored;
   if (!path.empty() && !backup::IsS3Target(path))
@@ -228,7 +228,7 @@ absl::Status TryRecording(const Invocation& cli, Recording& recording,
   return WithAdvice(absl::FailedPreconditionError(absl::StrCat(
                         runs ? "the backup keeps its settings" : "the backup was not started",
                         ", because ", status.message())),
-                    "The nodes open the target and the files themselves, not the tool.");
+                    "The nodes open the repository and the files themselves, not the tool.");
 }
 
 // 0 if `settings` have no retention.
@@ -314,15 +314,15 @@ int TakeBases(const Invocation& cli) {
   return kExitOk;
 }
 
-// Waits until the target has the present. A silent target causes no error for minutes.
+// Waits until the repository has the present. A silent repository causes no error for minutes.
 absl::Status AwaitUploads(const Invocation& cli, Recording& recording) {
   const auto before = recording.Ask();
   if (!before.ok()) return absl::OkStatus();  // A shard that is down must not prevent the stop.
   for (const RecorderInfo& one : *before) {
     if (one.error.empty()) continue;
-    return absl::FailedPreconditionError(absl::StrCat("the target lacks the last ", one.age_seconds,
-                                                      " s, because ", ToText(one.node),
-                                                      " says: ", one.error));
+    return absl::FailedPreconditionError(absl::StrCat("the repository lacks the last ",
+                                                      one.age_seconds, " s, because ",
+                                                      ToText(one.node), " says: ", one.error));
   }
   const absl::Status stored = AwaitRecorders(
       cli, recording, kUploadPatience, [](const RecorderInfo& one, absl::Duration waited) {
@@ -331,7 +331,7 @@ absl::Status AwaitUploads(const Invocation& cli, Recording& recording) {
       });
   if (stored.ok()) return absl::OkStatus();
   return absl::FailedPreconditionError(
-      "the target has not stored the last writes, so the backup continues");
+      "the repository has not stored the last writes, so the backup continues");
 }
 
 int StopRecording(const Invocation& cli, const BackupArguments& args) {
@@ -341,7 +341,8 @@ int StopRecording(const Invocation& cli, const BackupArguments& args) {
   absl::Status status = args.accept_data_loss ? absl::OkStatus() : AwaitUploads(cli, recording);
   if (!status.ok())
     return cli.Fail(WithAdvice(
-        status, "Repair the target, or add --accept-data-loss to end the backup without them."));
+        status,
+        "Repair the repository, or add --accept-data-loss to end the backup without them."));
   status = ChangeRecording(cli, recording, {{"backup-target", ""}});
   if (status.ok()) {
     status =
@@ -349,8 +350,9 @@ int StopRecording(const Invocation& cli, const BackupArguments& args) {
                        [](const RecorderInfo& one, absl::Duration) { return one.phase == "off"; });
   }
   if (!status.ok()) return cli.Fail(status);
-  cli.environment.out(cli.json ? Dump({{"recording", nullptr}})
-                               : "The continuous backup is off. The target keeps what it has.\n");
+  cli.environment.out(cli.json
+                          ? Dump({{"recording", nullptr}})
+                          : "The continuous backup is off. The repository keeps what it has.\n");
   return kExitOk;
 }
 
@@ -460,7 +462,7 @@ Subcommand BackupStopCommand() {
           .summary = "End the continuous backup",
           .options = {{.name = "--accept-data-loss",
                        .value = &args->accept_data_loss,
-                       .help = "Also if the target fails, and lacks the last writes"}},
+                       .help = "Also if the repository fails, and lacks the last writes"}},
           .action = WithArguments(&StopRecording, args)};
 }
 

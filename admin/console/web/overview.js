@@ -112,10 +112,10 @@ function shards(cluster) {
 
 function backups(cluster) {
   const list = [note("This command lists the restorable moments, and the full backups too:"),
-    command("slotmesh backup list TARGET")];
+    command("slotmesh backup list REPOSITORY")];
   if (cluster.backup_age_seconds === null) {
     return section("Backups", note("No continuous backup is running. This command starts one:"),
-      command("slotmesh backup start --to TARGET"), list);
+      command("slotmesh backup start --to REPOSITORY"), list);
   }
   const failing = membersOf(cluster).filter((member) => member.backup_failing);
   return section("Backups",

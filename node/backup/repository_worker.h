@@ -1,9 +1,10 @@
-// A thread that works on the backup's target, so that a slow target never holds up the engine.
+// A thread that works on the backup's repository, so that a slow repository never holds up the
+// engine.
 //
 // It repeats its owner's step until that has nothing to do, and retries after an error. It reopens
 // the repository now and then, which takes up new credentials. Thread-safe.
-#ifndef SLOTMESH_NODE_BACKUP_TARGET_WORKER_H_
-#define SLOTMESH_NODE_BACKUP_TARGET_WORKER_H_
+#ifndef SLOTMESH_NODE_BACKUP_REPOSITORY_WORKER_H_
+#define SLOTMESH_NODE_BACKUP_REPOSITORY_WORKER_H_
 
 #include <condition_variable>
 #include <cstdint>
@@ -21,16 +22,16 @@
 
 namespace slotmesh::node {
 
-struct TargetAccess {
+struct RepositoryAccess {
   backup::RepositoryOptions repository;
   std::string source;  // See ShardState. Empty while the node does not know it.
-  // Only one node sets up the target. The others then notice a folder that they do not share.
+  // Only one node sets up the repository. The others then notice a folder that they do not share.
   bool sets_up = false;
 
-  friend bool operator==(const TargetAccess&, const TargetAccess&) = default;
+  friend bool operator==(const RepositoryAccess&, const RepositoryAccess&) = default;
 };
 
-class TargetWorker {
+class RepositoryWorker {
  public:
   // Runs on the worker's thread. Returns true if there is more to do.
   using Step = std::function<absl::StatusOr<bool>()>;
@@ -39,12 +40,12 @@ class TargetWorker {
     std::string error;       // Of the last step.
   };
 
-  TargetWorker(Clock& clock, Step step) : clock_(clock), step_(std::move(step)) {}
+  RepositoryWorker(Clock& clock, Step step) : clock_(clock), step_(std::move(step)) {}
   // Waits for the running step, which Stop() cuts short unless a system call hangs.
-  ~TargetWorker() { Stop(); }
+  ~RepositoryWorker() { Stop(); }
 
   // The thread starts with the first call.
-  void Configure(const TargetAccess& access);
+  void Configure(const RepositoryAccess& access);
   void Wake();
   void Stop();
   bool stopped() const;
@@ -58,7 +59,7 @@ class TargetWorker {
 
  private:
   void Run();
-  absl::Status Open(const TargetAccess& access);
+  absl::Status Open(const RepositoryAccess& access);
 
   Clock& clock_;
   const Step step_;
@@ -68,7 +69,7 @@ class TargetWorker {
 
   mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
-  TargetAccess access_;
+  RepositoryAccess access_;
   bool reconfigured_ = false;
   bool woken_ = false;
   bool stopping_ = false;
@@ -79,4 +80,4 @@ class TargetWorker {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_BACKUP_TARGET_WORKER_H_
+#endif  // SLOTMESH_NODE_BACKUP_REPOSITORY_WORKER_H_

@@ -1,4 +1,4 @@
-#include "node/backup/target_worker.h"
+#include "node/backup/repository_worker.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -19,8 +19,8 @@ std::optional<std::string> Variable(const char* name) {
   return value == nullptr ? std::nullopt : std::optional<std::string>(value);
 }
 
-// Two clusters in one target would prune each other's objects.
-absl::Status ClaimTarget(backup::Repository& repository, const TargetAccess& access) {
+// Two clusters in one repository would prune each other's objects.
+absl::Status ClaimRepository(backup::Repository& repository, const RepositoryAccess& access) {
   const absl::StatusOr<std::string> source = repository.Get(backup::kSourceObject);
   if (absl::IsNotFound(source.status()) && access.sets_up) {
     return repository.Put(backup::kSourceObject, access.source);
@@ -28,12 +28,13 @@ absl::Status ClaimTarget(backup::Repository& repository, const TargetAccess& acc
   if (!source.ok() || *source == access.source) return source.status();
   return absl::FailedPreconditionError(
       StrCat(access.repository.store.target,
-             " has the continuous backup of another cluster or server. Choose another target"));
+             " has the continuous backup of another cluster or server. Choose another repository, "
+             "also for a cluster that was restored from this one"));
 }
 
 }  // namespace
 
-void TargetWorker::Configure(const TargetAccess& access) {
+void RepositoryWorker::Configure(const RepositoryAccess& access) {
   const std::lock_guard lock(mutex_);
   if (access.source.empty() || stopping_) return;
   running_ = running_ || thread_.StartOnce();
@@ -44,35 +45,35 @@ void TargetWorker::Configure(const TargetAccess& access) {
   changed_.notify_one();
 }
 
-void TargetWorker::Wake() {
+void RepositoryWorker::Wake() {
   const std::lock_guard lock(mutex_);
   woken_ = true;
   changed_.notify_one();
 }
 
-void TargetWorker::Stop() {
+void RepositoryWorker::Stop() {
   const std::lock_guard lock(mutex_);
   stopping_ = true;
   changed_.notify_one();
 }
 
-bool TargetWorker::stopped() const {
+bool RepositoryWorker::stopped() const {
   const std::lock_guard lock(mutex_);
   return stopping_ && !running_;
 }
 
-TargetWorker::State TargetWorker::state() const {
+RepositoryWorker::State RepositoryWorker::state() const {
   const std::lock_guard lock(mutex_);
   return state_;
 }
 
-void TargetWorker::Pause(absl::Duration time) {
+void RepositoryWorker::Pause(absl::Duration time) {
   std::unique_lock lock(mutex_);
   changed_.wait_for(lock, absl::ToChronoMicroseconds(time),
                     [this] { return stopping_ || reconfigured_; });
 }
 
-absl::Status TargetWorker::Open(const TargetAccess& access) {
+absl::Status RepositoryWorker::Open(const RepositoryAccess& access) {
   const backup::StoreEnvironment environment{
       .now = [this] { return absl::FromUnixMicros(clock_.WallMicros()); },
       .sleep = [this](absl::Duration time) { Pause(time); },
@@ -82,22 +83,23 @@ absl::Status TargetWorker::Open(const TargetAccess& access) {
             return stopping_ || reconfigured_;
           },
       .getenv = &Variable};
-  // If the target is emptied, the other nodes' objects still fit the repository that replaces it.
+  // If the repository is emptied, the other nodes' objects still fit the repository that replaces
+  // it.
   const std::string id = backup::Sha256({access.source}).substr(0, backup::kRepositoryIdBytes);
   auto opened = backup::Repository::Open(access.repository, environment, access.sets_up ? id : "");
-  absl::Status status = opened.ok() ? ClaimTarget(*opened, access) : opened.status();
+  absl::Status status = opened.ok() ? ClaimRepository(*opened, access) : opened.status();
   if (status.ok()) repository_.emplace(*std::move(opened));
   if (!absl::IsNotFound(status)) return status;
   return absl::NotFoundError(StrCat("no other node has set up ", access.repository.store.target,
                                     ". All nodes must see the same folder or bucket"));
 }
 
-absl::StatusOr<backup::Repository*> TargetWorker::Connect() {
+absl::StatusOr<backup::Repository*> RepositoryWorker::Connect() {
   std::unique_lock lock(mutex_);
   if (std::exchange(reconfigured_, false) || clock_.MonotonicNanos() >= reopen_ns_)
     repository_.reset();
   if (repository_.has_value()) return &*repository_;
-  const TargetAccess access = access_;
+  const RepositoryAccess access = access_;
   lock.unlock();
   if (absl::Status opened = Open(access); !opened.ok()) return opened;
   reopen_ns_ = clock_.MonotonicNanos() + absl::ToInt64Nanoseconds(kReopenPeriod);
@@ -106,7 +108,7 @@ absl::StatusOr<backup::Repository*> TargetWorker::Connect() {
   return &*repository_;
 }
 
-void TargetWorker::Run() {
+void RepositoryWorker::Run() {
   absl::Duration retry_pause = kRetryPauseMin;
   std::unique_lock lock(mutex_);
   while (!stopping_) {
