@@ -1,8 +1,6 @@
 #include "admin/backup/workbench.h"
 
-#include <filesystem>
 #include <fstream>
-#include <system_error>
 
 #include "absl/strings/str_cat.h"
 #include "admin/backup/replay_log.h"
@@ -33,63 +31,40 @@ absl::StatusOr<std::string> Workbench::Download(const backup::StoredFile& file) 
   return path;
 }
 
-absl::StatusOr<bool> Workbench::WriteLog(const backup::Base& base,
-                                         const std::vector<backup::ShardLog::Step>& steps,
-                                         std::optional<int64_t> until_ms, const std::string& path) {
+absl::StatusOr<std::string> Workbench::Replay(const backup::Base& base,
+                                              const std::vector<backup::ShardLog::Step>& steps,
+                                              std::optional<int64_t> until_ms) {
+  absl::StatusOr<std::string> path = Download(base.manifest.file);
+  if (!path.ok()) return path;
+  ScratchNode node(*path + ".node", env_.scratch, env_.cli);
   const backup::ShardFolders folders(base.manifest.state.shard);
   ReplayLog log(base, until_ms);
-  std::ofstream out(path, std::ios::binary);
+  std::string unsent;  // The node starts with the first write, so an idle shard needs none.
   for (const backup::ShardLog::Step& step : steps) {
     const std::string name = absl::StrCat(folders.log, "/", step.segment.Name());
     const absl::StatusOr<std::string> bytes = env_.repository.Get(name);
     if (!bytes.ok()) return bytes.status();
-    const std::optional<std::string> commands = log.Take(step, *bytes);
+    std::optional<std::string> commands = log.Take(step, *bytes);
     if (!commands.has_value()) return env_.repository.Malformed(name);
-    if (!(out << *commands)) break;
-    if (absl::Status goes_on = Advance(bytes->size()); !goes_on.ok()) return goes_on;
+    unsent = std::move(commands->insert(0, unsent));
+    absl::Status fed = Advance(bytes->size());
+    if (fed.ok() && log.has_writes() && !node.started())
+      fed = node.Start(*path, base.manifest.state);
+    if (fed.ok() && node.started()) fed = node.Feed(std::exchange(unsent, {}));
+    if (!fed.ok()) return fed;
   }
-  out.close();
-  if (!out) return CannotWriteWorkFile(path);
-  return log.has_writes();
-}
-
-absl::StatusOr<std::string> Workbench::NewScratchFolder() {
-  absl::StatusOr<std::string> folder = env_.folder.NewPath("");
-  if (!folder.ok()) return folder;
-  std::error_code ignored;
-  std::filesystem::create_directory(*folder, ignored);
-  if (!std::ofstream(absl::StrCat(*folder, "/", kScratchLog))) return CannotWriteWorkFile(*folder);
-  return folder;
-}
-
-absl::StatusOr<std::string> Workbench::Load(const backup::StoredFile& file,
-                                            const backup::ShardState& state,
-                                            const std::string& folder) {
-  const std::string result = folder + ".rdb";
-  absl::Status done = DownloadTo(file, absl::StrCat(folder, "/", kScratchBase));
-  if (done.ok()) done = RunScratchNode(folder, result, state, env_.scratch, env_.cli);
-  std::error_code ignored;
-  std::filesystem::remove_all(folder, ignored);
-  if (!done.ok()) return done;
-  return result;
-}
-
-absl::StatusOr<std::string> Workbench::Replay(const backup::Base& base,
-                                              const std::vector<backup::ShardLog::Step>& steps,
-                                              std::optional<int64_t> until_ms) {
-  const absl::StatusOr<std::string> folder = NewScratchFolder();
-  if (!folder.ok()) return folder.status();
-  const absl::StatusOr<bool> changes =
-      WriteLog(base, steps, until_ms, absl::StrCat(*folder, "/", kScratchLog));
-  if (!changes.ok()) return changes.status();
-  return *changes ? Load(base.manifest.file, base.manifest.state, *folder)
-                  : Download(base.manifest.file);
+  const absl::Status saved = node.started() ? node.Save(*path) : absl::OkStatus();
+  return saved.ok() ? path : saved;
 }
 
 absl::StatusOr<std::string> Workbench::Reload(const backup::StoredFile& file,
                                               const backup::ShardState& state) {
-  const absl::StatusOr<std::string> folder = NewScratchFolder();
-  return folder.ok() ? Load(file, state, *folder) : folder;
+  absl::StatusOr<std::string> path = Download(file);
+  if (!path.ok()) return path;
+  ScratchNode node(*path + ".node", env_.scratch, env_.cli);
+  absl::Status saved = node.Start(*path, state);
+  if (saved.ok()) saved = node.Save(*path);
+  return saved.ok() ? path : saved;
 }
 
 }  // namespace slotmesh::admin

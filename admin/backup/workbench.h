@@ -49,14 +49,6 @@ class Workbench {
 
  private:
   absl::Status DownloadTo(const backup::StoredFile& file, const std::string& path);
-  // Returns true if the log at `path` changes data.
-  absl::StatusOr<bool> WriteLog(const backup::Base& base,
-                                const std::vector<backup::ShardLog::Step>& steps,
-                                std::optional<int64_t> until_ms, const std::string& path);
-  absl::StatusOr<std::string> NewScratchFolder();
-  // Loads `file` and the log in `folder`, and removes that folder.
-  absl::StatusOr<std::string> Load(const backup::StoredFile& file, const backup::ShardState& state,
-                                   const std::string& folder);
 
   const Environment env_;
   uint64_t bytes_ = 0;

@@ -41,6 +41,10 @@ absl::Status AofLoader::Open() {
   for (const AofFile& file : wanted) {
     File& opened = files_.emplace_back();
     opened.path = StrCat(options_.directory, "/", file.name);
+    if (&file != &wanted.back() && PipedFile::IsAt(opened.path)) {
+      opened.pipe = std::make_unique<PipedFile>(opened.path);
+      continue;
+    }
     absl::StatusOr<MappedFile> mapped = MappedFile::Open(opened.path);
     // That it was named and is not there is no absence of files altogether.
     if (absl::IsNotFound(mapped.status())) return absl::DataLossError(mapped.status().message());
@@ -111,7 +115,8 @@ absl::StatusOr<bool> AofLoader::CutTail() {
 }
 
 void AofLoader::BeginFile() {
-  const std::string_view bytes = files_[next_].mapped->bytes();
+  const File& file = files_[next_];
+  const std::string_view bytes = file.pipe != nullptr ? file.pipe->window() : file.mapped->bytes();
   complete_ = 0;
   if (!StartsRdb(bytes)) {
     commands_ = std::make_unique<AofCommands>(bytes, 0);
@@ -216,8 +221,14 @@ absl::StatusOr<bool> AofLoader::EndUnreadable(size_t position, std::string_view 
 }
 
 absl::StatusOr<bool> AofLoader::EndOfCommands(bool cut_short) {
-  if (!cut_short && transaction_.empty()) return true;
   const File& file = files_[next_];
+  if (file.pipe != nullptr && !file.pipe->ended()) {
+    transaction_.clear();  // Its words point into the window. They are parsed again.
+    if (absl::Status read = file.pipe->Slide(std::exchange(complete_, 0)); !read.ok()) return read;
+    commands_ = std::make_unique<AofCommands>(file.pipe->window(), 0);
+    return false;
+  }
+  if (!cut_short && transaction_.empty()) return true;
   if (commands_->HasSumBehind()) {
     return EndUnreadable(complete_,
                          "The append only file is damaged: a command has no end, and more was "

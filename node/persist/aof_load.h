@@ -3,6 +3,8 @@
 //
 // Engine thread only. A transaction runs when its EXEC has been read; one that is cut short has no
 // effect. What was loaded before an error stays, for the caller to end the process.
+//
+// Any file but the last may be a named pipe with commands. A restore feeds its scratch node so.
 #ifndef SLOTMESH_NODE_PERSIST_AOF_LOAD_H_
 #define SLOTMESH_NODE_PERSIST_AOF_LOAD_H_
 
@@ -24,6 +26,7 @@
 #include "node/persist/aof_manifest.h"
 #include "node/persist/function_texts.h"
 #include "node/persist/mapped_file.h"
+#include "node/persist/piped_file.h"
 #include "node/persist/rdb_load.h"
 #include "node/persist/slot_commands.h"
 
@@ -82,6 +85,7 @@ class AofLoader {
   struct File {
     std::string path;
     std::optional<MappedFile> mapped;  // Until it is loaded.
+    std::unique_ptr<PipedFile> pipe;   // In place of `mapped`. Positions then count in its window.
     size_t size = 0;
   };
 
