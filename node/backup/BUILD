@@ -12,6 +12,7 @@ cc_folder(
         "//node/commands/common",
         "//node/commands/server",
         "//node/engine",
+        "//node/keyspace",
         "//node/persist",
         "//node/process",
         "//node/registry",

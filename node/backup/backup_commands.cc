@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/backup/backups.h"
+#include "node/backup/join_command.h"
 #include "node/codec/rdb_reader.h"
 #include "node/commands/common/help.h"
 #include "node/engine/command_context.h"
@@ -14,6 +15,9 @@
 
 namespace slotmesh::node {
 namespace {
+
+using slots::KeyFlag;
+using slots::KeySpec;
 
 constexpr size_t kReadBytesMax = 1 << 20;
 
@@ -93,7 +97,7 @@ void BackupHelp(CommandContext& ctx, Args) {
   constexpr std::string_view kLines[] = {
       "LAYOUT | CONFIG | POSITION | SNAPSHOT | PROGRESS | READ",
       "    Used by 'slotmesh backup now'.",
-      "SELECT | HASTYPE | MODULEDATA",
+      "SELECT | HASTYPE | MODULEDATA | JOIN",
       "    Used by 'slotmesh restore'.",
   };
   ReplyHelp(ctx.reply(), "SERVERBACKUP", kLines);
@@ -179,6 +183,19 @@ constexpr CommandSpec kBackupSubcommands[] = {
      .summary = "Gives a module the data that it has saved besides keys.",
      .complexity = "O(N) for the size of the reply or argument",
      .arguments = "record:string"},
+    {.name = "join",
+     .handler = &BackupJoin,
+     .arity = Arity::Exactly(4),
+     .flags = Flag::kWrite | Flag::kDenyOom | Flag::kNoScript,
+     .place = CommandPlace::kOwner,
+     .keys = {KeySpec::At(2, KeyFlag::kRw | KeyFlag::kAccess | KeyFlag::kDelete),
+              KeySpec::At(3, KeyFlag::kOw | KeyFlag::kInsert)},
+     .acl = Acl::kKeyspace | Acl::kDangerous,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "Makes a key of a list that has the pieces of a DUMP payload.",
+     .complexity = "O(N) for the size of the value",
+     .arguments = "pieces:key#0 destination:key#1"},
     {.name = "help",
      .handler = &BackupHelp,
      .arity = Arity::Exactly(2),

@@ -34,7 +34,7 @@ _NAMES_BY_REASON = {
     "`e2e/bench --backup` measures the tool that sends it.": """
         serverbackup|config serverbackup|hastype serverbackup|layout serverbackup|moduledata
         serverbackup|position serverbackup|progress serverbackup|read serverbackup|select
-        serverbackup|snapshot""",
+        serverbackup|snapshot serverbackup|join""",
     "`e2e/bench --scripts` measures it.": "function|load",
 }
 
