@@ -25,7 +25,7 @@ enum class WriteAction : uint8_t {
 // A key of a batch, with the results of the attempts so far.
 struct PendingKey {
   KeyState* state = nullptr;
-  slots::Slot slot = 0;         // 0 if the target is no cluster.
+  slots::Slot slot = 0;         // 0 if the destination is no cluster.
   bool goes_alone = false;      // The server has refused a request that it shared with others.
   bool may_be_written = false;  // kAdd has sent it, and got no confirmation.
   bool done = false;

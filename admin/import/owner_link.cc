@@ -1,20 +1,21 @@
 #include "admin/import/owner_link.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "admin/import/plain_copy.h"
 #include "node/resp/errors.h"
+#include "node/resp/numbers.h"
 
 namespace slotmesh::admin {
 namespace {
 
 constexpr const char* kWaitMillis = "250";  // Below any timeout of the connection.
-
-bool RefusesPayload(std::string_view error) {
-  return error == node::errors::kBadPayload || error == node::errors::kBadDataFormat;
-}
+constexpr uint64_t kSlowestLoadBytesPerSecond = 4 << 20;
+// EXEC puts this before an error that has arisen since the commands were queued.
+constexpr std::string_view kExecRefused = "EXECABORT Transaction discarded because of: ";
 
 // The reply says whether the server would take a write to `key`.
 absl::StatusOr<node::ReplyValue> AskEmptyWrite(RespClient& client, const std::string& key) {
@@ -32,6 +33,10 @@ bool SaysKeyExists(const node::ReplyValue& reply, WriteAction action) {
 }
 
 }  // namespace
+
+bool RefusesPayload(std::string_view error) {
+  return error == node::errors::kBadPayload || error == node::errors::kBadDataFormat;
+}
 
 absl::Status SelectOnTarget(RespClient& client, int database, const WriteTarget& target) {
   const absl::StatusOr<node::ReplyValue> reply = client.Ask({"SELECT", absl::StrCat(database)});
@@ -168,6 +173,43 @@ absl::Status OwnerLink::Receive(const WriteOptions& options, std::string* why) {
   absl::Status confirmed = Confirm(written.back()->state->key);
   for (PendingKey* key : written) key->done = confirmed.ok();
   return confirmed;
+}
+
+absl::StatusOr<node::ReplyValue> OwnerLink::Call(const OwnerCall& call, const std::string& key) {
+  absl::Status status = call.write([this](std::string_view bytes) { return client_->Send(bytes); });
+  if (!status.ok()) return status;
+  const absl::Time end = now_() + absl::Seconds(call.loaded_bytes / kSlowestLoadBytesPerSecond);
+  node::ReplyValue result;
+  for (size_t i = 0; i < call.requests; ++i) {
+    absl::StatusOr<node::ReplyValue> reply = client_->Next();
+    while (absl::IsDeadlineExceeded(reply.status()) && now_() < end) reply = client_->Next();
+    if (!reply.ok()) return reply;
+    if (!result.is_error()) result = *std::move(reply);
+  }
+  if (result.is_error()) {
+    if (result.text.starts_with(kExecRefused)) result.text.erase(0, kExecRefused.size());
+    lacks_copies_ = result.text.starts_with(kNoCopies);
+  } else if (call.changes) {
+    status = Confirm(key);
+  }
+  if (!status.ok()) return status;
+  return result;
+}
+
+absl::StatusOr<RequestLimit> OwnerLink::Limit() {
+  if (limit_.has_value()) return *limit_;
+  constexpr const char* kBuffer = "client-query-buffer-limit";
+  RequestLimit limit;
+  const auto reply = client_->Ask({"CONFIG", "GET", limit.directive, kBuffer});
+  if (!reply.ok()) return reply.status();
+  if (reply->is_error() && IsTransientError(reply->text))
+    return absl::UnavailableError(reply->text);
+  auto settings = ConfigPairs(*reply);
+  limit.bytes = node::ParseUint64(settings[limit.directive]).value_or(limit.bytes);
+  // The buffer also holds the rest of the request or transaction.
+  const uint64_t buffer = node::ParseUint64(settings[kBuffer]).value_or(UINT64_MAX);
+  const uint64_t room = std::max(buffer, 2 * RequestLimit::kBytesMin) - RequestLimit::kBytesMin;
+  return limit_.emplace(room < limit.bytes ? RequestLimit{room, kBuffer} : limit);
 }
 
 absl::Status OwnerLink::Confirm(const std::string& key) {

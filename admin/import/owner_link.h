@@ -7,6 +7,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,8 @@
 #include "absl/time/time.h"
 #include "admin/import/batch_encoder.h"
 #include "admin/import/confirmation.h"
+#include "admin/import/large_write.h"
+#include "admin/import/owner_call.h"
 #include "admin/resp/locate.h"
 #include "admin/resp/resp_client.h"
 
@@ -27,19 +30,24 @@ struct WriteOptions {
   std::vector<std::string>* unreadable = nullptr;
   // Gets the keys that kAdd and kLookUp find. REQUIRES for those: it is given.
   std::vector<std::string>* existing = nullptr;
+  // If given, it is asked between the parts of a large value. False cancels the write.
+  std::function<bool()> go_on = nullptr;
 };
 
-// The words with which error messages name the target.
+// The words with which error messages name the destination.
 struct WriteTarget {
   std::string name;
   bool clustered = false;
 };
 
-// How long the target may refuse writes for a passing reason.
+// How long the destination may refuse writes for a passing reason.
 inline constexpr absl::Duration kWritePatience = absl::Minutes(1);
 inline constexpr std::string_view kNoCopies = "NOREPLICAS ";
 
-// FAILED_PRECONDITION if the target lacks the database, or denies it to the user.
+// True for the errors with which RESTORE refuses a payload that it cannot load.
+bool RefusesPayload(std::string_view error);
+
+// FAILED_PRECONDITION if the destination lacks the database, or denies it to the user.
 absl::Status SelectOnTarget(RespClient& client, int database, const WriteTarget& target);
 
 class OwnerLink {
@@ -54,6 +62,12 @@ class OwnerLink {
   absl::Status Send(BatchEncoder::Keys keys, WriteAction action);
   // Reads the replies, and marks the keys that are done. Sets *why to the last transient error.
   absl::Status Receive(const WriteOptions& options, std::string* why);
+
+  // Makes one attempt of a call about `key`. Returns the first error reply, which may be transient,
+  // or else the last reply.
+  absl::StatusOr<node::ReplyValue> Call(const OwnerCall& call, const std::string& key);
+  // Asks once. A server that hides its settings is assumed to have the defaults.
+  absl::StatusOr<RequestLimit> Limit();
 
  private:
   absl::Status AwaitCopies(const std::string& key);
@@ -76,6 +90,7 @@ class OwnerLink {
   bool lacks_copies_ = false;  // The last batch got NOREPLICAS.
   std::vector<BatchEncoder::Keys> unanswered_;
   Confirmation confirmation_;
+  std::optional<RequestLimit> limit_;
 };
 
 }  // namespace slotmesh::admin

@@ -1,7 +1,9 @@
 #include "admin/import/writer.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
@@ -11,16 +13,7 @@ namespace {
 
 constexpr absl::Duration kWriterPause = absl::Milliseconds(100);
 constexpr const char* kScannedAtOnce = "1000";
-
-std::vector<PendingKey> PendingKeysOf(std::vector<KeyState>& states, bool clustered) {
-  std::vector<PendingKey> keys;
-  keys.reserve(states.size());
-  for (KeyState& state : states) {
-    PendingKey& key = keys.emplace_back(PendingKey{.state = &state});
-    if (clustered) key.slot = state.slot.has_value() ? *state.slot : slots::HashSlot(state.key);
-  }
-  return keys;
-}
+constexpr uint64_t kBatchedValueBytesMax = 8 << 20;
 
 }  // namespace
 
@@ -61,62 +54,175 @@ absl::Status ClusterWriter::Connect(int owner) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::string> ClusterWriter::TryOnce(std::vector<PendingKey>& keys,
-                                                   const WriteOptions& options) {
+slots::Slot ClusterWriter::SlotOf(const KeyState& state) const {
+  if (!routes_->clustered) return 0;
+  return state.slot.has_value() ? *state.slot : slots::HashSlot(state.key);
+}
+
+void ClusterWriter::DropIfFailed(int owner, const absl::Status& status) {
+  if (status.ok()) return;
+  if (absl::IsFailedPrecondition(status)) batch_.refused.Update(status);
+  batch_.why = ToStd(status.message());
+  for (PendingKey* key : batch_.shares[owner])
+    key->may_be_written = batch_.options.action == WriteAction::kAdd;
+  owners_.erase(owner);
+}
+
+// All owners get their keys before any reply is read, so that they work in parallel.
+void ClusterWriter::SendBatch() {
+  const WriteAction action = batch_.options.action;
   std::map<int, std::vector<PendingKey*>> shares;
-  for (PendingKey& key : keys) shares[routes_->owner[key.slot]].push_back(&key);
-  std::string why;
+  for (PendingKey& key : batch_.keys) shares[routes_->owner[key.slot]].push_back(&key);
+  batch_.why.clear();
+  batch_.shares.clear();
   for (const auto& [owner, share] : shares) {
     if (const absl::Status connected = Connect(owner); !connected.ok()) {
-      why = ToStd(connected.message());
+      batch_.why = ToStd(connected.message());
       continue;
     }
-    const absl::Status entered = owners_.at(owner).Enter(*share.front()->state, options.action);
-    if (entered.ok()) continue;
-    owners_.erase(owner);
-    if (absl::IsFailedPrecondition(entered)) return entered;
-    return std::string(entered.message());
+    const absl::Status entered = owners_.at(owner).Enter(*share.front()->state, action);
+    if (!entered.ok()) return DropIfFailed(owner, entered);
   }
-  absl::Status refused;
-  const auto drop_if_failed = [&](int owner, const absl::Status& status) {
-    if (status.ok()) return;
-    if (absl::IsFailedPrecondition(status)) refused.Update(status);
-    why = ToStd(status.message());
-    for (PendingKey* key : shares.at(owner))
-      key->may_be_written = options.action == WriteAction::kAdd;
-    owners_.erase(owner);
-  };
-  // All owners get their keys before any reply is read, so that they work in parallel.
-  for (const auto& [owner, share] : shares) {
+  batch_.shares = std::move(shares);
+  for (const auto& [owner, share] : batch_.shares) {
+    if (owners_.contains(owner)) DropIfFailed(owner, owners_.at(owner).Send(share, action));
+  }
+}
+
+void ClusterWriter::ReceiveBatch() {
+  for (const auto& [owner, share] : batch_.shares) {
     if (owners_.contains(owner))
-      drop_if_failed(owner, owners_.at(owner).Send(share, options.action));
+      DropIfFailed(owner, owners_.at(owner).Receive(batch_.options, &batch_.why));
   }
-  for (const auto& [owner, share] : shares) {
-    if (owners_.contains(owner)) drop_if_failed(owner, owners_.at(owner).Receive(options, &why));
+  std::erase_if(batch_.keys, [](const PendingKey& key) { return key.done; });
+}
+
+absl::Status ClusterWriter::Recover(const std::string& why, absl::Time begin) {
+  if (env_.now() - begin > kWritePatience)
+    return absl::UnavailableError(absl::StrCat(env_.name, " does not take writes: ", why));
+  if (why.empty() || why.starts_with(kNoCopies)) return absl::OkStatus();
+  if (!why.starts_with("MOVED ")) env_.sleep(kWriterPause);
+  (void)Find();  // It also closes all connections, with the replies that are outstanding.
+  return absl::OkStatus();
+}
+
+absl::Status ClusterWriter::Start(absl::Span<KeyState> states, const WriteOptions& options) {
+  if (absl::Status found = routes_ ? absl::OkStatus() : Find(); !found.ok()) return found;
+  batch_ = {.options = options};
+  batch_.keys.reserve(states.size());
+  for (KeyState& state : states) {
+    if (state.payload.size() > RequestLimit::kBytesMin && options.action != WriteAction::kLookUp) {
+      const absl::StatusOr<bool> written = WriteIfLarge(state, options);
+      if (!written.ok()) return written.status();
+      if (*written) continue;
+    }
+    batch_.keys.push_back({.state = &state, .slot = SlotOf(state)});
   }
-  if (!refused.ok()) return refused;
-  return why;
+  SendBatch();
+  return absl::OkStatus();
+}
+
+absl::Status ClusterWriter::Finish() {
+  for (const absl::Time begin = env_.now();; SendBatch()) {
+    ReceiveBatch();
+    if (!batch_.refused.ok() || batch_.keys.empty()) return batch_.refused;
+    if (absl::Status ready = Recover(batch_.why, begin); !ready.ok()) return ready;
+  }
 }
 
 absl::Status ClusterWriter::Write(std::vector<KeyState> states, const WriteOptions& options) {
-  const absl::Time begin = env_.now();
-  if (!routes_) {
-    if (const absl::Status found = Find(); !found.ok()) return found;
-  }
-  std::vector<PendingKey> keys = PendingKeysOf(states, routes_->clustered);
-  while (true) {
-    const absl::StatusOr<std::string> why = TryOnce(keys, options);
-    if (!why.ok()) return why.status();
-    std::erase_if(keys, [](const PendingKey& key) { return key.done; });
-    if (keys.empty()) return absl::OkStatus();
-    if (env_.now() - begin > kWritePatience) {
-      return absl::UnavailableError(absl::StrCat(env_.name, " does not take writes: ", *why));
+  const absl::Status started = Start(absl::MakeSpan(states), options);
+  return started.ok() ? Finish() : started;
+}
+
+absl::Status ClusterWriter::WithOwner(const KeyState& state, WriteAction action,
+                                      absl::FunctionRef<absl::Status(OwnerLink&)> use) {
+  absl::Status status = routes_ ? absl::OkStatus() : Find();
+  for (absl::Time first_failure = absl::InfiniteFuture(); status.ok();) {
+    const int owner = routes_->owner[SlotOf(state)];
+    status = Connect(owner);
+    if (status.ok()) {
+      status = owners_.at(owner).Enter(state, action);
+      if (status.ok()) status = use(owners_.at(owner));
+      if (status.ok()) break;
+      if (absl::IsFailedPrecondition(status) || absl::IsCancelled(status)) {
+        owners_.erase(owner);
+        break;
+      }
     }
-    if (why->empty() || why->starts_with(kNoCopies)) continue;
-    // What was sent on connections that broke, or to old owners, is given up with them.
-    if (!why->starts_with("MOVED ")) env_.sleep(kWriterPause);
-    (void)Find();
+    first_failure = std::min(first_failure, env_.now());
+    status = Recover(std::string(status.message()), first_failure);
+    if (!status.ok()) owners_.erase(owner);
   }
+  return status;
+}
+
+absl::StatusOr<node::ReplyValue> ClusterWriter::Call(const KeyState& state, OwnerCall& call) {
+  absl::StatusOr<node::ReplyValue> reply;
+  const WriteAction action = call.changes ? WriteAction::kReplace : WriteAction::kLookUp;
+  const absl::Status status = WithOwner(state, action, [&](OwnerLink& link) {
+    reply = link.Call(call, state.key);
+    call.may_have_run = call.may_have_run || !reply.ok();
+    const bool transient = reply.ok() && reply->is_error() && IsTransientError(reply->text);
+    return transient ? absl::UnavailableError(reply->text) : reply.status();
+  });
+  if (!status.ok()) return status;
+  return reply;
+}
+
+absl::StatusOr<RequestLimit> ClusterWriter::LimitFor(const KeyState& state) {
+  absl::StatusOr<RequestLimit> limit;
+  const absl::Status status = WithOwner(state, WriteAction::kLookUp, [&limit](OwnerLink& link) {
+    limit = link.Limit();
+    return limit.status();
+  });
+  return status.ok() ? limit : status;
+}
+
+absl::StatusOr<LargeWrite> ClusterWriter::PrepareLarge(const KeyState& state,
+                                                       const EncodedValue& value,
+                                                       const WriteOptions& options) {
+  const absl::StatusOr<RequestLimit> limit = LimitFor(state);
+  if (!limit.ok()) return limit.status();
+  const auto call = [this, &state](OwnerCall& one) { return Call(state, one); };
+  return LargeWrite(
+      {call, *limit, env_.now, options.go_on}, value,
+      {state.key, options.action == WriteAction::kReplace, state.ttl_ms, state.absolute_ttl});
+}
+
+absl::Status ClusterWriter::NameKey(const KeyState& state, const absl::Status& status) const {
+  if (status.ok() || absl::IsCancelled(status)) return status;
+  const std::string key = absl::StrCat("key \"", absl::CHexEscape(state.key), "\": ");
+  const std::string what =
+      absl::IsFailedPrecondition(status) ? env_.name + " refuses the " : "cannot write the large ";
+  return {status.code(), absl::StrCat(what, key, status.message())};
+}
+
+absl::Status ClusterWriter::CheckLarge(const KeyState& state, const EncodedValue& value) {
+  const absl::StatusOr<LargeWrite> write = PrepareLarge(state, value, {});
+  return write.ok() ? NameKey(state, write->Check()) : write.status();
+}
+
+absl::Status ClusterWriter::WriteLarge(const KeyState& state, const EncodedValue& value,
+                                       const WriteOptions& options) {
+  absl::StatusOr<LargeWrite> write = PrepareLarge(state, value, options);
+  if (!write.ok()) return write.status();
+  const absl::StatusOr<bool> written = write->Run();
+  if (written.ok() && !*written) options.existing->push_back(state.key);
+  if (options.unreadable == nullptr || !RefusesPayload(ToStd(written.status().message())))
+    return NameKey(state, written.status());
+  options.unreadable->push_back(state.key);
+  return absl::OkStatus();
+}
+
+absl::StatusOr<bool> ClusterWriter::WriteIfLarge(const KeyState& state,
+                                                 const WriteOptions& options) {
+  const absl::StatusOr<RequestLimit> limit = LimitFor(state);
+  if (!limit.ok()) return limit.status();
+  if (state.payload.size() <= std::min(limit->bytes, kBatchedValueBytesMax)) return false;
+  const absl::Status written = WriteLarge(state, EncodedValue::OfPayload(state.payload), options);
+  if (!written.ok()) return written;
+  return true;
 }
 
 absl::StatusOr<bool> ClusterWriter::IsClustered() {
@@ -191,11 +297,14 @@ absl::Status ClusterWriter::ScanAll(
     if (selected->is_error()) return About(primary, absl::UnavailableError(selected->text));
     std::string cursor = "0";
     do {
-      const absl::StatusOr<node::ReplyValue> page =
+      absl::StatusOr<node::ReplyValue> page =
           client->Ask({"SCAN", cursor, "COUNT", kScannedAtOnce});
       if (!page.ok()) return page.status();
       if (page->elements.size() != 2) return absl::UnavailableError(page->DebugString());
       cursor = page->elements[0].text;
+      std::erase_if(page->elements[1].elements, [](const node::ReplyValue& key) {
+        return key.text.starts_with(kPartialKeyPrefix);
+      });
       visit(page->elements[1].elements);
     } while (cursor != "0");
   }
