@@ -84,11 +84,18 @@ void Fields(Visit& visit, BaseManifest& x) {
 }
 
 template <typename Visit>
+void Fields(Visit& visit, RequiredModule& x) {
+  visit("name", x.name);
+  visit("min_version", x.min_version);
+}
+
+template <typename Visit>
 void Fields(Visit& visit, ClusterRecord& x) {
   visit("users", x.users);
   visit("deleted_users", x.deleted_users);
   visit("settings", x.settings);
   visit("namespaces", x.namespaces);
+  visit("required_modules", x.required_modules, /*may_lack=*/true);
 }
 
 template <typename Visit>
@@ -177,7 +184,7 @@ struct JsonWriter {
       return value;
     } else {
       Json object;
-      const auto visit = [&object](const char* name, const auto& field) {
+      const auto visit = [&object](const char* name, const auto& field, bool /*may_lack*/ = false) {
         object[name] = Of(field);
       };
       Fields(visit, const_cast<T&>(value));
@@ -238,9 +245,9 @@ struct JsonReader {
       return true;
     } else {
       bool ok = true;
-      const auto visit = [&](const char* name, auto& field) {
+      const auto visit = [&](const char* name, auto& field, bool may_lack = false) {
         const auto found = json.find(name);
-        ok = ok && found != json.end() && Read(*found, field);
+        ok = ok && (found == json.end() ? may_lack : Read(*found, field));
       };
       Fields(visit, value);
       return ok && IsValid(std::as_const(value));

@@ -66,12 +66,20 @@ struct BaseManifest {
   ShardState state;
 };
 
+struct RequiredModule {
+  std::string name;
+  uint32_t min_version = 0;
+
+  friend bool operator==(const RequiredModule&, const RequiredModule&) = default;
+};
+
 // The users and settings of a cluster.
 struct ClusterRecord {
   std::map<std::string, std::string> users;  // Their rules, with the hashes of their passwords.
   std::vector<std::string> deleted_users;
   std::map<std::string, std::string> settings;
   std::vector<slots::UserNamespace> namespaces;
+  std::vector<RequiredModule> required_modules;
 
   friend bool operator==(const ClusterRecord&, const ClusterRecord&) = default;
 };
