@@ -1,5 +1,8 @@
 #include "admin/restore/backup_calls.h"
 
+#include "absl/strings/match.h"
+#include "absl/strings/str_split.h"
+
 namespace slotmesh::admin {
 
 absl::Status StatusOfReply(const HostPort& node, const absl::StatusOr<node::ReplyValue>& reply) {
@@ -7,8 +10,14 @@ absl::Status StatusOfReply(const HostPort& node, const absl::StatusOr<node::Repl
   if (!reply->is_error()) return absl::OkStatus();
   const std::string& error = reply->text;
   if (error.starts_with("ERR unknown command")) {
-    return absl::UnimplementedError(
-        ToText(node) + " has no backups. It runs an older release, or is no slotmesh node");
+    const std::vector<std::string> quoted = absl::StrSplit(error, absl::ByAnyChar("'`"));
+    if (quoted.size() > 1 && !absl::EqualsIgnoreCase(quoted[1], "serverbackup")) {
+      return absl::UnimplementedError(ToText(node) + " lacks the command " + quoted[1] +
+                                      ", which rename-command may have hidden");
+    }
+    return absl::UnimplementedError(ToText(node) +
+                                    " has no backups. It runs an older release, is no slotmesh "
+                                    "node, or has renamed SERVERBACKUP");
   }
   if (IsTransientError(error)) return About(node, absl::UnavailableError(error));
   return FromError(node, error);

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/restore/large_value.h"
 #include "node/types/hash.h"
 
 namespace slotmesh::admin {
@@ -22,6 +23,8 @@ void ExpiryShift::Apply(node::Entry& entry) const {
   // An entry that has a deadline keeps its address.
   if (entry.has_expiry()) node::Entry::WithExpiry(&entry, Shifted(entry.expiry()));
   if (entry.kind() != node::ValueKind::kHash || entry.PartsDue() == node::kNoExpiry) return;
+  if (EncodedValue* const large = LargeValue::In(entry))
+    return large->set_deadline_shift([*this](int64_t deadline) { return Shifted(deadline); });
   auto& hash = static_cast<node::Hash&>(*entry.object());
   const node::FieldClock clock{.now = saved_ms_ + by_ms_, .hide_expired = false};
   std::vector<std::pair<std::string, node::UnixMillis>> fields;

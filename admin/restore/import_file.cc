@@ -20,17 +20,18 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   }
   if (!file.ok()) return file.status();
   const int64_t now_ms = absl::ToUnixMillis(cluster.now());
+  ClusterWriter writer(cluster);
   ImportedFile counts;
   std::set<int> databases;
   const absl::StatusOr<RdbNotes> notes = file->Read([&](int database, const node::Entry& entry) {
     const bool expired = entry.IsExpired(now_ms);
     ++(expired ? counts.expired : counts.copied);
-    if (!expired) databases.insert(database);
-    return absl::OkStatus();
+    if (expired) return absl::OkStatus();
+    databases.insert(database);
+    return CheckValueSize(writer, database, entry);
   });
   if (!notes.ok()) return notes.status();
 
-  ClusterWriter writer(cluster);
   absl::Status done = writer.CheckRoom(databases, replace);
   if (done.ok()) done = LibraryCopy(cluster, replace).Sync(notes->libraries);
   if (!done.ok()) return done;

@@ -4,7 +4,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
+#include "admin/restore/large_value.h"
 #include "admin/session/advice.h"
+#include "node/codec/rdb_writer.h"
 #include "node/keyspace/entry_codec.h"
 
 namespace slotmesh::admin {
@@ -12,35 +14,74 @@ namespace {
 
 constexpr char kResumeAdvice[] =
     "To copy the rest, run the command again with --replace. With restore, add --without-config to "
-    "keep the target's own users and settings.";
+    "keep the destination's own users and settings.";
+constexpr size_t kReusedStateBytesMax = 2048;
+
+// Sets all but the value and the slot.
+void DescribeKey(int database, const node::Entry& entry, KeyState* state) {
+  state->database = database;
+  state->key = entry.key();
+  state->ttl_ms = entry.has_expiry() ? entry.expiry() : 0;
+  state->absolute_ttl = entry.has_expiry();
+}
+
+// REQUIRES: the entry has a LargeValue.
+EncodedValue ValueWithMetadata(const node::Entry& entry) {
+  EncodedValue value = *LargeValue::In(entry);
+  std::string metadata;
+  node::RdbWriter writer(&metadata);
+  if (entry.has_metadata()) entry.metadata()->Serialise(writer);
+  value.set_metadata(std::move(metadata));
+  return value;
+}
 
 }  // namespace
 
+absl::Status CheckValueSize(ClusterWriter& writer, int database, const node::Entry& entry) {
+  // A payload has less than twice the bytes of its value in memory.
+  const uint64_t bound = 2 * (entry.is_string() ? entry.string_length() : entry.MemoryUsage(0));
+  if (bound <= RequestLimit::kBytesMin) return absl::OkStatus();
+  KeyState state;
+  DescribeKey(database, entry, &state);
+  const absl::StatusOr<RequestLimit> limit = writer.LimitFor(state);
+  if (!limit.ok() || bound <= limit->bytes) return limit.status();
+  if (LargeValue::In(entry) != nullptr) return writer.CheckLarge(state, ValueWithMetadata(entry));
+  const std::string payload = node::DumpEntry(entry, /*compress=*/true, database);
+  return writer.CheckLarge(state, EncodedValue::OfPayload(payload));
+}
+
 absl::Status KeyBatches::Add(int database, const node::Entry& entry,
                              std::optional<slots::Slot> hash_slot) {
-  const bool full = states_.size() >= kKeysMax || bytes_ >= kBytesMax;
-  if (full || (!states_.empty() && states_.back().database != database)) {
+  const bool writes = action_ != WriteAction::kLookUp;
+  if (writes && LargeValue::In(entry) != nullptr) return AddLarge(database, entry);
+  const bool full = gathered_ >= kKeysMax || bytes_ >= kBytesMax;
+  if (full || (gathered_ > 0 && states_.front().database != database)) {
     if (absl::Status sent = Send(); !sent.ok()) return sent;
   }
-  KeyState& state = states_.emplace_back(
-      KeyState{.database = database,
-               .key = std::string(entry.key()),
-               .ttl_ms = entry.has_expiry() ? entry.expiry() : 0,
-               .absolute_ttl = entry.has_expiry(),
-               .is_text = sends_text_ && entry.is_string() && !entry.has_metadata(),
-               .slot = hash_slot});
+  if (gathered_ == states_.size()) states_.emplace_back();
+  KeyState& state = states_[gathered_++];
+  DescribeKey(database, entry, &state);
+  state.slot = hash_slot;
+  state.is_text = sends_text_ && entry.is_string() && !entry.has_metadata() &&
+                  entry.string_length() <= RequestLimit::kBytesMin;
   if (node::IntText scratch; state.is_text) {
     state.payload = entry.string_bytes(scratch);
-  } else if (action_ != WriteAction::kLookUp) {
+  } else if (writes) {
     state.payload = node::DumpEntry(entry, /*compress=*/true, database);
   }
-  bytes_ += state.key.size() + state.payload.size();
+  bytes_ += state.key.size() + state.payload.capacity();
   return absl::OkStatus();
 }
 
+absl::Status KeyBatches::AddLarge(int database, const node::Entry& entry) {
+  if (absl::Status done = Await(); !done.ok()) return done;
+  KeyState state;
+  DescribeKey(database, entry, &state);
+  return Account(writer_->WriteLarge(state, ValueWithMetadata(entry), Options()), 1);
+}
+
 absl::Status KeyBatches::SwitchTo(ClusterWriter& writer) {
-  absl::Status flushed =
-      writer_ == &writer || (states_.empty() && !written_.valid()) ? absl::OkStatus() : Flush();
+  absl::Status flushed = writer_ == &writer || gathered_ + sent_ == 0 ? absl::OkStatus() : Flush();
   writer_ = &writer;
   return flushed;
 }
@@ -50,38 +91,49 @@ absl::Status KeyBatches::Flush() {
   return sent.ok() ? Await() : sent;
 }
 
+WriteOptions KeyBatches::Options() {
+  return {.action = action_, .existing = &found_, .go_on = [this] { return go_on_(progress_); }};
+}
+
 absl::Status KeyBatches::Send() {
   if (absl::Status done = Await(); !done.ok()) return done;
-  // During look-ups the caller uses the writer too. And `go_on` may block signals at its first
-  // call, which must precede all threads.
-  const bool overlaps = action_ != WriteAction::kLookUp && progress_.copied > 0;
-  sent_ = states_.size();
+  if (gathered_ == 0) return Account(absl::OkStatus(), 0);
+  states_.swap(sent_states_);
+  const absl::Span<KeyState> batch(sent_states_.data(), std::exchange(gathered_, 0));
   bytes_ = 0;
-  written_ = std::async(overlaps ? std::launch::async : std::launch::deferred,
-                        [this, writer = writer_, states = std::exchange(states_, {})]() mutable {
-                          return writer->Write(std::move(states),
-                                               {.action = action_, .existing = &found_});
-                        });
-  states_.reserve(sent_);
-  return absl::OkStatus();
+  if (absl::Status started = writer_->Start(batch, Options()); !started.ok())
+    return Account(started, 0);
+  sent_ = batch.size();
+  for (KeyState& state : states_) {
+    if (state.key.capacity() + state.payload.capacity() <= kReusedStateBytesMax) continue;
+    std::string().swap(state.key);
+    std::string().swap(state.payload);
+  }
+  // During look-ups the caller uses the writer too.
+  return action_ == WriteAction::kLookUp ? Await() : absl::OkStatus();
 }
 
 absl::Status KeyBatches::Await() {
-  if (!written_.valid()) return absl::OkStatus();
-  if (absl::Status done = written_.get(); !done.ok()) {
-    if (action_ == WriteAction::kLookUp) return done;
+  return sent_ == 0 ? absl::OkStatus() : Account(writer_->Finish(), std::exchange(sent_, 0));
+}
+
+absl::Status KeyBatches::Account(const absl::Status& written, size_t keys) {
+  if (written.ok()) {
+    progress_.copied += keys;
+    if (existing_ == 0 && !found_.empty()) first_existing_ = found_.front();
+    existing_ += std::exchange(found_, {}).size();
+    if (go_on_(progress_)) return absl::OkStatus();
+  } else if (!absl::IsCancelled(written)) {
+    if (action_ == WriteAction::kLookUp) return written;
     const std::string copied = progress_.copied == 0
                                    ? "Some keys may be copied"
                                    : absl::StrCat("At least ", progress_.copied, " of ",
                                                   progress_.keys, " keys are copied");
-    return WithAdvice(absl::Status(done.code(), absl::StrCat(absl::StripSuffix(done.message(), "."),
-                                                             ". ", copied)),
-                      kResumeAdvice);
+    return WithAdvice(
+        absl::Status(written.code(),
+                     absl::StrCat(absl::StripSuffix(written.message(), "."), ". ", copied)),
+        kResumeAdvice);
   }
-  progress_.copied += sent_;
-  if (existing_ == 0 && !found_.empty()) first_existing_ = found_.front();
-  existing_ += std::exchange(found_, {}).size();
-  if (go_on_(progress_)) return absl::OkStatus();
   if (action_ == WriteAction::kLookUp) {
     return absl::CancelledError("interrupted before anything was changed");
   }

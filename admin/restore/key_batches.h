@@ -1,11 +1,10 @@
 // KeyBatches gathers the keys of one database at a time, and hands each batch to a ClusterWriter.
 //
-// Thread-compatible. Another thread writes one batch while the caller gathers the next.
+// Thread-compatible. The destination writes one batch while the caller gathers the next.
 #ifndef SLOTMESH_ADMIN_RESTORE_KEY_BATCHES_H_
 #define SLOTMESH_ADMIN_RESTORE_KEY_BATCHES_H_
 
 #include <cstdint>
-#include <future>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,19 +16,23 @@
 
 namespace slotmesh::admin {
 
+// FAILED_PRECONDITION if the entry's value is too large for the destination. Changes nothing.
+absl::Status CheckValueSize(ClusterWriter& writer, int database, const node::Entry& entry);
+
 class KeyBatches {
  public:
   using GoOn = absl::FunctionRef<bool(const ImportProgress&)>;
 
   // A batch ends at whichever of these it reaches first.
   static constexpr size_t kKeysMax = 4000;
-  static constexpr size_t kBytesMax = 8 << 20;
+  static constexpr size_t kBytesMax = 4 << 20;
 
   // Borrows `writer` and `go_on`, which it calls after each batch. `keys` is the expected total.
   KeyBatches(ClusterWriter& writer, WriteAction action, uint64_t keys, GoOn go_on)
       : writer_(&writer), action_(action), go_on_(go_on), progress_{.keys = keys, .copying = 1} {}
 
-  // Strings go by SET, which the target must allow besides RESTORE, or by MSET if it allows that.
+  // Short strings go by SET, which the destination must allow besides RESTORE, or by MSET if it
+  // allows that.
   void set_sends_text() { sends_text_ = true; }
 
   // Both return the writer's errors, or CANCELLED if `go_on` is false before the last key.
@@ -48,20 +51,26 @@ class KeyBatches {
   absl::Status Await();
   // Waits for the last batch, and starts the next.
   absl::Status Send();
+  absl::Status AddLarge(int database, const node::Entry& entry);
+  WriteOptions Options();
+  // Counts the `keys` of a write that has ended, or adds the progress to its error.
+  absl::Status Account(const absl::Status& written, size_t keys);
 
   ClusterWriter* writer_;
   const WriteAction action_;
   const GoOn go_on_;
   bool sends_text_ = false;
   ImportProgress progress_;
+  // The two vectors of states take turns and keep their strings, so a small key allocates nothing.
   std::vector<KeyState> states_;
-  size_t bytes_ = 0;  // Of states_.
+  size_t gathered_ = 0;  // The number of states_ in use, and their size.
+  size_t bytes_ = 0;
   uint64_t existing_ = 0;
   std::string first_existing_;
-  // Of the batch that is under way: its size, the keys that it finds, and its result.
+  // Of the batch that is under way: its states, their number, and the keys that it finds.
+  std::vector<KeyState> sent_states_;
   size_t sent_ = 0;
   std::vector<std::string> found_;
-  std::future<absl::Status> written_;
 };
 
 }  // namespace slotmesh::admin

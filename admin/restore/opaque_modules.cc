@@ -10,12 +10,6 @@
 namespace slotmesh::admin {
 namespace {
 
-// Values and records both begin with the id of their type.
-std::string TypeAtStartOf(std::string_view bytes) {
-  uint64_t id = 0;
-  return node::RdbReader(bytes).Length(&id) ? node::TypeId::NameOf(id) : "";
-}
-
 struct OpaqueValue final : node::Object {
   OpaqueValue(const node::ValueType& value_type, std::string_view saved)
       : Object(value_type), bytes(saved) {}
@@ -79,6 +73,11 @@ class OpaqueMetadata final : public node::KeyMetadata {
 };
 
 }  // namespace
+
+std::string TypeAtStartOf(std::string_view bytes) {
+  uint64_t id = 0;
+  return node::RdbReader(bytes).Length(&id) ? node::TypeId::NameOf(id) : "";
+}
 
 std::string ModuleRecord::type() const { return TypeAtStartOf(bytes); }
 

@@ -5,6 +5,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -23,6 +24,8 @@ struct ModuleRecord {
   friend bool operator==(const ModuleRecord&, const ModuleRecord&) = default;
 };
 
+// The name of the data type whose id begins a module's value or record.
+std::string TypeAtStartOf(std::string_view bytes);
 // The name of the data type of a value that OpaqueModules has loaded.
 std::string TypeOfOpaqueValue(const node::Object& value);
 

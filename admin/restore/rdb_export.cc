@@ -28,11 +28,12 @@ class RdbOutput {
       : file_(std::move(file)), writer_({}, kChunkBytes, reader), modules_(std::move(records)) {
     writer_.Begin(notes);
     writer_.ModuleAux(modules_, node::ModuleValues::Part::kBeforeKeys);
+    writer_.set_drain([this] { drained_.Update(WriteChunk()); });
   }
 
   absl::Status Add(int database, const node::Entry& entry) {
     writer_.Entry(database, entry);
-    return writer_.size() < kChunkBytes ? absl::OkStatus() : WriteChunk();
+    return !drained_.ok() || writer_.size() < kChunkBytes ? drained_ : WriteChunk();
   }
 
   absl::Status Commit() {
@@ -60,6 +61,7 @@ class RdbOutput {
   node::ChunkPacker packer_;
   OpaqueModules modules_;
   uint64_t checksum_ = 0;
+  absl::Status drained_;  // The first error in writing the parts of a large value.
 };
 
 class RdbExport {

@@ -8,6 +8,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "admin/restore/large_value.h"
 #include "admin/session/advice.h"
 #include "functions/engine/flags.h"
 #include "node/persist/rdb_file_reader.h"
@@ -36,8 +37,10 @@ absl::Status FaultOfFile(const std::string& path, const absl::Status& fault) {
 class FilePass : private node::RdbFileReader::Handler {
  public:
   // Borrows `on_key` for its lifetime.
-  FilePass(RdbSource::OnKey on_key, RdbSource::Modules modules)
-      : on_key_(on_key), keeps_modules_(modules == RdbSource::Modules::kKeepOpaque) {}
+  FilePass(RdbSource::OnKey on_key, RdbSource::Modules modules, bool skips_large_values)
+      : on_key_(on_key),
+        keeps_modules_(modules == RdbSource::Modules::kKeepOpaque),
+        skips_large_values_(skips_large_values) {}
 
   // Returns the first error of `on_key` or of the file.
   absl::Status Read(const std::string& path, const node::MappedFile& file, bool trusted);
@@ -56,11 +59,14 @@ class FilePass : private node::RdbFileReader::Handler {
     node::Entry::Free(entry);
     return refused_;
   }
+  node::Object* StandIn(node::RdbType form, std::string_view bytes, size_t* size) override;
   void OnEmpty(std::string_view /*key*/) override {}
   void OnCorrected(std::string_view /*key*/, std::string_view /*fault*/) override {}
 
   const RdbSource::OnKey on_key_;
   const bool keeps_modules_;
+  const bool skips_large_values_;
+  ReleaseBytes release_;
   OpaqueModules modules_;
   absl::Status refused_;  // By on_key_.
   std::vector<std::string> libraries_;
@@ -78,6 +84,17 @@ void FilePass::OnAux(std::string_view name, std::string_view value) {
   if (const auto record = node::ParseRecord(value)) notes_.whole_databases.push_back(*record);
 }
 
+node::Object* FilePass::StandIn(node::RdbType form, std::string_view bytes, size_t* size) {
+  constexpr uint8_t kLongLength = 0x80;  // A lower first byte begins a string below 16 KiB.
+  if (!skips_large_values_ || bytes.empty() ||
+      (form == node::RdbType::kString && static_cast<uint8_t>(bytes.front()) < kLongLength))
+    return nullptr;
+  std::optional<EncodedValue> value = EncodedValue::AtStartOf(form, bytes, release_);
+  if (!value.has_value() || value->loaded_bytes() <= LargeValue::kLoadedBytesMax) return nullptr;
+  *size = value->body().size();
+  return new LargeValue(*std::move(value));
+}
+
 absl::Status FilePass::Read(const std::string& path, const node::MappedFile& file, bool trusted) {
   const std::string_view bytes = file.bytes();
   if (absl::IsDataLoss(node::CheckRdbHeader(bytes, /*any_version=*/true))) {
@@ -86,10 +103,12 @@ absl::Status FilePass::Read(const std::string& path, const node::MappedFile& fil
   const node::TypeSettings settings{.sanitize = true,
                                     .module_values = keeps_modules_ ? &modules_ : nullptr};
   node::RdbFileReader reader(bytes, {.type_settings = settings, .check_checksum = !trusted}, *this);
+  release_ = [&file](std::string_view part) { file.Release(part); };
   absl::StatusOr<bool> done = false;
   while (done.ok() && !*done) {
+    const size_t begin = reader.position();
     done = reader.Step(kFileStepBytes);
-    file.Release(reader.position());
+    file.Release(bytes.substr(begin, reader.position() - begin));
   }
   if (!refused_.ok()) return refused_;
   if (!done.ok()) return FaultOfFile(path, done.status());
@@ -123,13 +142,13 @@ absl::StatusOr<RdbSource> RdbSource::Open(const std::string& path, Modules modul
 
 absl::StatusOr<RdbNotes> RdbSource::ReadHead() const {
   const auto stop = [](int, node::Entry&) { return absl::CancelledError(); };
-  FilePass pass(stop, modules_);
+  FilePass pass(stop, modules_, skips_large_values_);
   const absl::Status read = pass.Read(path_, file_, trusted_);
   return read.ok() || absl::IsCancelled(read) ? pass.TakeNotes(path_) : read;
 }
 
 absl::StatusOr<RdbNotes> RdbSource::Read(OnKey on_key) const {
-  FilePass pass(on_key, modules_);
+  FilePass pass(on_key, modules_, skips_large_values_);
   const absl::Status read = pass.Read(path_, file_, trusted_);
   return read.ok() ? pass.TakeNotes(path_) : read;
 }

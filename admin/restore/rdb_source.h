@@ -44,6 +44,9 @@ class RdbSource {
   absl::StatusOr<RdbNotes> Read(OnKey on_key) const;
   // Later passes leave out the file's checksum.
   void set_trusted() { trusted_ = true; }
+  // Later passes give a LargeValue in place of each large value, and do not check its elements.
+  // REQUIRES: slotmesh has written the file, and it is trusted.
+  void set_skips_large_values() { skips_large_values_ = true; }
 
  private:
   RdbSource(std::string path, node::MappedFile file, Modules modules)
@@ -53,6 +56,7 @@ class RdbSource {
   node::MappedFile file_;
   Modules modules_;
   bool trusted_ = false;
+  bool skips_large_values_ = false;
 };
 
 }  // namespace slotmesh::admin

@@ -1,11 +1,15 @@
 #include "admin/restore/restore.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "admin/restore/large_value.h"
+#include "admin/restore/memory_settings.h"
+#include "admin/restore/module_requirements.h"
 #include "admin/restore/restore_config.h"
 #include "admin/restore/restore_modules.h"
 #include "admin/session/advice.h"
@@ -41,6 +45,7 @@ class Restorer {
   // Asks once for each database.
   absl::StatusOr<bool> MayExist(const SavedKeys::Key& key, const Place& place);
   absl::Status ChooseKind();
+  absl::Status CheckValue(const SavedKeys::Key& key, const Place& place);
   absl::Status CheckKeys(KeyBatches::GoOn go_on);
   absl::Status PlanTheRest();
   absl::Status WriteKeys(KeyBatches::GoOn go_on);
@@ -74,7 +79,7 @@ std::optional<Restorer::Place> Restorer::PlaceOf(const SavedKeys::Key& key) {
 
 absl::StatusOr<bool> Restorer::MayExist(const SavedKeys::Key& key, const Place& place) {
   const auto [known, is_new] =
-      has_keys_.emplace(key.whole != nullptr ? key.whole->slot : key.database, false);
+      has_keys_.try_emplace(key.whole != nullptr ? key.whole->slot : key.database, false);
   const bool to_be_created = key.whole != nullptr && target_.clustered() && is_new &&
                              !target_.HasDatabase(key.whole->name);
   if (!is_new || to_be_created) return known->second;
@@ -101,14 +106,25 @@ absl::Status Restorer::ChooseKind() {
                     "Add --only ordinary or --only whole.");
 }
 
+absl::Status Restorer::CheckValue(const SavedKeys::Key& key, const Place& place) {
+  const EncodedValue* const large = LargeValue::In(key.entry);
+  if ((large != nullptr ? large->kind() : key.entry.kind()) == node::ValueKind::kModule) {
+    module_types_.insert(large != nullptr ? TypeAtStartOf(large->body())
+                                          : TypeOfOpaqueValue(*key.entry.object()));
+  }
+  // A whole database may not exist yet, so the owner of a hash slot answers for it.
+  const absl::Status fits = CheckValueSize(target_.writer(), place.database, key.entry);
+  if (fits.ok()) return absl::OkStatus();
+  return {fits.code(), absl::StrCat("nothing was restored, because ", fits.message())};
+}
+
 absl::Status Restorer::CheckKeys(KeyBatches::GoOn go_on) {
   KeyBatches lookups(target_.writer(), WriteAction::kLookUp, 0, go_on);
   absl::Status status = keys_.ForEach([&](const SavedKeys::Key& key) {
     const std::optional<Place> place = PlaceOf(key);
     ++(place.has_value() ? report_.restored : report_.other_databases);
     if (!place.has_value()) return absl::OkStatus();
-    if (key.entry.kind() == node::ValueKind::kModule)
-      module_types_.insert(TypeOfOpaqueValue(*key.entry.object()));
+    if (absl::Status checked = CheckValue(key, *place); !checked.ok()) return checked;
     absl::Status added = lookups.SwitchTo(place->writer);
     const absl::StatusOr<bool> may_exist = added.ok() ? MayExist(key, *place) : added;
     if (!may_exist.ok()) return may_exist.status();
@@ -163,7 +179,8 @@ absl::Status Restorer::PlanTheRest() {
   if (!config.ok()) return config.status();
   config_ = *std::move(config);
   report_.users = config_.changes.users.size();
-  report_.settings = config_.changes.settings.size();
+  for (const auto& [name, value] : config_.changes.settings) report_.settings.push_back(name);
+  report_.required_modules = PlanRequirements(record_.required_modules, target_, &report_.warnings);
   report_.kept = config_.kept;
   return absl::OkStatus();
 }
@@ -216,7 +233,12 @@ absl::Status Restorer::Write(KeyBatches::GoOn go_on) {
   if (status.ok()) status = WriteKeys(go_on);
   if (status.ok()) status = DeliverModuleRecords(module_records_, Part::kAfterKeys, target_);
   if (!status.ok()) return status;
-  status = ApplyConfig(config_.changes, target_, &report_.warnings);
+  auto& settings = config_.changes.settings;
+  std::ranges::move(DropEvictingSettings(target_, &settings), std::back_inserter(report_.warnings));
+  std::erase_if(report_.settings,
+                [&](const std::string& name) { return !settings.contains(name); });
+  status = ApplyRequirements(report_.required_modules, target_);
+  status.Update(ApplyConfig(config_.changes, target_, &report_.warnings));
   if (status.ok()) return status;
   return absl::FailedPreconditionError(
       absl::StrCat("the keys are restored, but not all users and settings: ", status.message()));

@@ -38,7 +38,8 @@ struct RestoreReport {
   uint64_t libraries = 0;
   uint64_t new_databases = 0;
   uint64_t users = 0;
-  uint64_t settings = 0;
+  std::vector<std::string> settings;  // Their names.
+  std::vector<backup::RequiredModule> required_modules;
   std::vector<std::string> kept;      // See ConfigPlan.
   std::vector<std::string> warnings;  // Sentences.
 };

@@ -9,6 +9,7 @@
 #include "absl/strings/str_split.h"
 #include "admin/rpc/config_edits.h"
 #include "admin/rpc/wire_names.h"
+#include "admin/session/advice.h"
 #include "node/cluster/link/library_digest.h"
 #include "node/config/config.h"
 #include "node/config/directives.h"
@@ -147,7 +148,13 @@ absl::StatusOr<ConfigPlan> PlanConfig(const backup::ClusterRecord& saved, bool r
   absl::StatusOr<RespClient> client = target.cluster().open(member);
   if (!client.ok()) return client.status();
   const absl::StatusOr<Values> users = AskOwnUsers(member, *client);
-  absl::StatusOr<Values> settings = users.ok() ? AskOwnSettings(member, *client) : users;
+  absl::StatusOr<Values> settings = users.ok() ? Values() : users;
+  if (users.ok() && !plan.changes.settings.empty()) settings = AskOwnSettings(member, *client);
+  if (absl::IsUnimplemented(settings.status())) {
+    return WithAdvice(settings.status(),
+                      "The restore reads the destination's own users and settings with it. Add "
+                      "--without-config, or for a cluster --replace.");
+  }
   if (!settings.ok()) return settings.status();
   // The saved passwords of clients and replicas do not fit a default user that stays.
   for (const auto& [name, value] : saved.settings) {

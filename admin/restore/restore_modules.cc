@@ -70,7 +70,7 @@ absl::StatusOr<std::vector<ModuleDelivery>> PlanModuleRecords(const SavedKeys& k
     });
     if (twin == files.end()) {
       return RefuseModuleRecords(
-          saved + ". It differs between the shards, and the target's shards have other slots");
+          saved + ". It differs between the shards, and the destination's shards have other slots");
     }
     deliveries.push_back({ToHostPort(shard.primary), (*twin)->notes.module_records});
   }

@@ -45,10 +45,13 @@ bool KeyChoice::Includes(const slots::DatabaseName& name, bool is_whole) const {
 absl::Status SavedKeys::Add(const SavedFile& file, int64_t now_ms) {
   absl::StatusOr<RdbSource> source = RdbSource::Open(file.path, RdbSource::Modules::kKeepOpaque);
   if (!source.ok()) return source.status();
+  if (file.origin.has_value()) {
+    source->set_trusted();
+    source->set_skips_large_values();
+  }
   absl::StatusOr<RdbNotes> notes = source->ReadHead();
   if (!notes.ok()) return notes.status();
   if (file.origin.has_value()) {
-    source->set_trusted();
     notes->saved_ms = file.origin->ms;
     notes->whole_databases = file.origin->state.databases;
     std::erase_if(notes->whole_databases,
@@ -94,8 +97,8 @@ std::optional<SavedKeys::Key> SavedKeys::Choose(File& file, int database,
     const bool foreign_database = whole == nullptr && slots::IsWholeSlot(database);
     if (foreign_database || !file.origin->slots.Contains(slot)) return std::nullopt;
   }
-  const slots::DatabaseName name =
-      whole != nullptr ? whole->name : slots::DatabaseName{"", static_cast<uint32_t>(database)};
+  const slots::DatabaseName ordinary{.number = static_cast<uint32_t>(database)};
+  const slots::DatabaseName& name = whole != nullptr ? whole->name : ordinary;
   if (!choice_.Includes(name, whole != nullptr) || !Matches(entry.key())) return std::nullopt;
   if (choice_.hash_slots.has_value() && !choice_.hash_slots->Contains(slot)) return std::nullopt;
   file.slots.Add(slot);

@@ -1,6 +1,7 @@
 // The keys that a restore chooses from RDB files: ordinary files, or those of a backup.
 //
-// Thread-compatible. A pass holds one value in memory, and the names of the keys of overlays.
+// Thread-compatible. A pass holds one value in memory, and the names of the keys of overlays. A
+// large value of a backup stays in its file, and its entry has a LargeValue.
 #ifndef SLOTMESH_ADMIN_RESTORE_SAVED_KEYS_H_
 #define SLOTMESH_ADMIN_RESTORE_SAVED_KEYS_H_
 

@@ -42,6 +42,20 @@ def _engine_seconds(node: Node) -> float:
         return int(file.read().split()[0]) / 1e9
 
 
+def _cpu_seconds(*nodes: Node) -> float:
+    """Of all threads of these nodes since their start."""
+    ticks = 0
+    for node in nodes:
+        with open(f"/proc/{node.process.pid}/stat", encoding="ascii") as file:
+            ticks += sum(map(int, file.read().rpartition(")")[2].split()[11:13]))
+    return ticks / os.sysconf("SC_CLK_TCK")
+
+
+def _children_seconds() -> float:
+    times = os.times()
+    return times.children_user + times.children_system
+
+
 def _engine_cost(node: Node, load: Load) -> float:
     before = _engine_seconds(node)
     pipelines = load.run(_TURN_SECONDS)
@@ -125,31 +139,35 @@ class _Round:
             backup = self.figures["backup: seconds"] = _timed(lambda: self._back_up(pair))
             self.figures["backup: to a full sync"] = backup / _timed(lambda: full_sync(pair))
 
-    def _load_and_move(self) -> float:
+    def _load_and_move(self) -> tuple[float, float]:
+        """Returns the seconds on the clock, and those of CPU time."""
         with self._bench.pair("slotmesh", self._settings) as pair:
             pair.source.call("SAVE")
             pair.source.kill()
             loading = _timed(pair.source.start)
             poll_until(lambda: pair.source.cluster_info()["cluster_state"] == "ok", "it serves")
             pair.source.call("CONFIG", "RESETSTAT")  # It has replied LOADING.
-            begin = time.monotonic()
+            begin, idle = time.monotonic(), _cpu_seconds(pair.empty)
             pair.source.call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", 0, SLOT_COUNT - 1,
                              "NODE", pair.empty.node_id())
             poll_until(lambda: pair.empty.call("CLUSTER", "SLOTS")[0][2][1] == pair.empty.port,
                        "the slots have moved")
-            return loading + time.monotonic() - begin
+            return loading + time.monotonic() - begin, _cpu_seconds(pair.source, pair.empty) - idle
 
     def measure_restore(self) -> None:
         launcher = pinned(self._options.server_core)
         with formed(self._settings, self._folder, 1, 0, launcher) as cluster:
-            begin = time.monotonic()
+            begin, before = time.monotonic(), _cpu_seconds(*cluster.nodes) + _children_seconds()
             self.figures["restore: memory of the tool, MB"] = self._tool(
                 cluster.nodes[0], "restore", self._target, "--work-dir", self._folder)
             restore = self.figures["restore: seconds"] = time.monotonic() - begin
+            cpu = _cpu_seconds(*cluster.nodes) + _children_seconds() - before
             if cluster.nodes[0].call("DBSIZE") != self._options.keys:
                 raise AssertionError("the restore lacks keys")
         shutil.rmtree(self._target)
-        self.figures["restore: to loading and moving"] = restore / self._load_and_move()
+        seconds, cpu_seconds = self._load_and_move()
+        self.figures["restore: to loading and moving"] = restore / seconds
+        self.figures["restore: CPU, to that of loading and moving"] = cpu / cpu_seconds
 
 
 def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 
@@ -38,9 +39,14 @@ MappedFile::~MappedFile() {
   if (!bytes_.empty()) munmap(const_cast<char*>(bytes_.data()), bytes_.size());
 }
 
-void MappedFile::Release(size_t position) const {
+void MappedFile::Release(std::string_view part) const {
+  // A page fault also maps neighbours, which an earlier call may have released.
+  constexpr size_t kNeighbourBytes = 2 << 20;
   const auto page = static_cast<size_t>(getpagesize());
-  madvise(const_cast<char*>(bytes_.data()), position / page * page, MADV_DONTNEED);
+  const auto offset = static_cast<size_t>(part.data() - bytes_.data());
+  const size_t begin = (offset - std::min(offset, kNeighbourBytes)) / page * page;
+  const size_t end = (offset + part.size()) / page * page;
+  madvise(const_cast<char*>(bytes_.data()) + begin, end - begin, MADV_DONTNEED);
 }
 
 }  // namespace slotmesh::node

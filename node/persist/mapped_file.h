@@ -22,8 +22,8 @@ class MappedFile {
 
   // Valid as long as this is.
   std::string_view bytes() const { return bytes_; }
-  // Takes the bytes before `position` out of the resident memory. They stay readable.
-  void Release(size_t position) const;
+  // Takes `part` out of the resident memory. It stays readable. REQUIRES: it is within bytes().
+  void Release(std::string_view part) const;
 
  private:
   explicit MappedFile(std::string_view bytes) : bytes_(bytes) {}

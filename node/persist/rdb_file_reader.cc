@@ -192,6 +192,12 @@ std::optional<RdbFileReader::Part> RdbFileReader::Opcode(uint8_t byte) {
 }
 
 bool RdbFileReader::ReadValue(RdbType type, std::string_view key) {
+  size_t size = 0;
+  if (Object* const stand_in = handler_.StandIn(type, bytes_.substr(reader_.position()), &size)) {
+    std::string_view skipped;
+    reader_.Raw(size, &skipped);
+    return PassOn(Entry::NewObject(key, stand_in, notes_.expiry));
+  }
   if (type == RdbType::kString) {
     std::string_view value;
     return reader_.String(&value, &scratch_) && PassOn(Entry::NewString(key, value, notes_.expiry));

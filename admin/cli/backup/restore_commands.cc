@@ -87,23 +87,32 @@ void DescribeRestore(const RestoreReport& report, const RestoreOptions& options,
                  (options.replace ? " would be replaced."
                                   : " appeared meanwhile, and the restore left those alone."));
   DescribeExpired(report.expired, options, out);
-  out->Count("other_databases", report.other_databases,
-             Counted(report.other_databases, "key") +
-                 " cannot go to this target. A cluster's ordinary port takes all databases from a "
-                 "user with +serverbackup, and --to-rdb writes them to files.");
+  out->Count(
+      "other_databases", report.other_databases,
+      Counted(report.other_databases, "key") +
+          " cannot go to this destination. A cluster's ordinary port takes all databases from a "
+          "user with +serverbackup, and --to-rdb writes them to files.");
   out->Count("libraries", report.libraries,
              absl::StrCat("Function libraries: ", report.libraries, "."));
   out->Count("new_databases", report.new_databases,
              absl::StrCat("New whole databases: ", report.new_databases, "."));
   out->Count("users", report.users,
              absl::StrCat("Users: ", report.users, ". They have their saved passwords."));
-  out->Count("settings", report.settings, absl::StrCat("Settings: ", report.settings, "."));
+  out->Count("settings", report.settings.size(),
+             absl::StrCat("Settings: ", report.settings.size(), " (",
+                          PrintableText(absl::StrJoin(report.settings, ", ")), ")."));
+  out->json["setting_names"] = report.settings;
+  out->json["required_modules"] = Json::array();
+  for (const backup::RequiredModule& module : report.required_modules) {
+    out->json["required_modules"].push_back(module.name);
+    absl::StrAppend(&out->text, "Required module: ", PrintableText(module.name), ".\n");
+  }
   out->json["warnings"] = report.warnings;
   for (const std::string& warning : report.warnings)
     absl::StrAppend(&out->text, PrintableText(warning), "\n");
   out->json["kept"] = report.kept;
   if (report.kept.empty()) return;
-  absl::StrAppend(&out->text, "Without --replace, the target keeps its own ",
+  absl::StrAppend(&out->text, "Without --replace, the destination keeps its own ",
                   PrintableText(absl::StrJoin(report.kept, ", ")), ".\n");
 }
 
@@ -163,13 +172,13 @@ class RestoreRun {
     if (!data.ok()) return data.status();
     return args_.at == kLatest
                ? Deliver(*data)
-               : absl::InvalidArgumentError(absl::StrCat("--at needs the target of a backup, and ",
+               : absl::InvalidArgumentError(absl::StrCat("--at needs a repository, and ",
                                                          args_.sources.front(), " is none"));
   }
 
   absl::Status FromBackup() {
     if (args_.sources.size() > 1)
-      return absl::InvalidArgumentError("name one backup target, and no file besides");
+      return absl::InvalidArgumentError("name one repository, and no file besides");
     std::optional<int64_t> at_ms;
     if (args_.at != kLatest) {
       const absl::StatusOr<int64_t> moment = backup::ParseMoment(args_.at, cli_.environment.now());

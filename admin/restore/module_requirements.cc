@@ -1,0 +1,79 @@
+#include "admin/restore/module_requirements.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "admin/rpc/wire_names.h"
+
+namespace slotmesh::admin {
+namespace {
+
+absl::Status CheckModuleOn(const HostPort& member, const backup::RequiredModule& module,
+                           const RestoreTarget& destination) {
+  absl::StatusOr<RespClient> client = destination.cluster().open(member);
+  const auto loaded = client.ok() ? client->Ask({"MODULE", "LIST"}) : client.status();
+  if (absl::Status asked = StatusOfReply(member, loaded); !asked.ok()) return asked;
+  // Each module is listed as: name NAME ver VERSION ...
+  const auto suffices = [&module](const node::ReplyValue& one) {
+    return one.elements.size() >= 4 && one.elements[1].text == module.name &&
+           one.elements[3].integer >= module.min_version;
+  };
+  if (std::ranges::any_of(loaded->elements, suffices)) return absl::OkStatus();
+  return absl::NotFoundError(absl::StrCat("the module is missing or too old on ", ToText(member)));
+}
+
+absl::Status CheckRequirement(const backup::RequiredModule& module,
+                              const RestoreTarget& destination) {
+  if (!destination.clustered())
+    return absl::FailedPreconditionError("the destination is no cluster");
+  absl::Status met;
+  for (const backup::ShardLayout& shard : destination.layout()->shards) {
+    if (shard.slots.empty()) continue;
+    met.Update(CheckModuleOn(ToHostPort(shard.primary), module, destination));
+    for (const backup::NodeAddress& replica : shard.replicas)
+      met.Update(CheckModuleOn(ToHostPort(replica), module, destination));
+  }
+  return met;
+}
+
+}  // namespace
+
+std::vector<backup::RequiredModule> PlanRequirements(
+    const std::vector<backup::RequiredModule>& saved, const RestoreTarget& destination,
+    std::vector<std::string>* warnings) {
+  std::vector<backup::RequiredModule> planned;
+  for (const backup::RequiredModule& module : saved) {
+    if (const absl::Status met = CheckRequirement(module, destination); met.ok()) {
+      planned.push_back(module);
+    } else {
+      warnings->push_back(absl::StrCat("The saved requirement 'modules require ", module.name,
+                                       " --min-version ", module.min_version,
+                                       "' is left out, because ", met.message(), "."));
+    }
+  }
+  return planned;
+}
+
+absl::Status ApplyRequirements(const std::vector<backup::RequiredModule>& modules,
+                               RestoreTarget& destination) {
+  if (modules.empty()) return absl::OkStatus();
+  const absl::StatusOr<AdminClient*> admin = destination.Admin();
+  if (!admin.ok()) return admin.status();
+  const auto own = (*admin)->Call<wire::ConfigReply>(wire::ConfigRequest());
+  if (!own.ok()) return own.status();
+  absl::Status applied;
+  for (const backup::RequiredModule& module : modules) {
+    const auto covers = [&module](const wire::RequiredModule& one) {
+      return one.name() == module.name && one.min_version() >= module.min_version;
+    };
+    if (std::any_of(own->required_modules().begin(), own->required_modules().end(), covers))
+      continue;
+    wire::RequireModuleRequest request;
+    request.mutable_module()->set_name(module.name);
+    request.mutable_module()->set_min_version(module.min_version);
+    applied.Update((*admin)->Call<wire::RequireModuleReply>(request).status());
+  }
+  return applied;
+}
+
+}  // namespace slotmesh::admin
