@@ -86,11 +86,18 @@ void Fields(Visit& visit, BaseManifest& x) {
 }
 
 template <typename Visit>
+void Fields(Visit& visit, RequiredModule& x) {
+  visit("name", x.name);
+  visit("min_version", x.min_version);
+}
+
+template <typename Visit>
 void Fields(Visit& visit, ClusterRecord& x) {
   visit("users", x.users);
   visit("deleted_users", x.deleted_users);
   visit("settings", x.settings);
   visit("namespaces", x.namespaces);
+  visit("required_modules", x.required_modules, /*may_lack=*/true);
 }
 
 template <typename Visit>
