@@ -1,9 +1,13 @@
 #include "admin/cli/copy_support.h"
 
+#include <optional>
+
 #include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "admin/cli/progress.h"
 #include "admin/session/advice.h"
 #include "admin/session/connect.h"
+#include "node/resp/numbers.h"
 
 namespace slotmesh::admin {
 
@@ -26,11 +30,18 @@ void CopyLine::Close() {
 int FailCopy(const Invocation& cli, const absl::Status& error) {
   if (absl::StrContains(error.message(), ": READONLY ")) {
     return cli.Fail(WithAdvice(absl::FailedPreconditionError(error.message()),
-                               "The target is a replica. Name its primary."));
+                               "The destination is a replica. Name its primary."));
   }
   if (!absl::StrContains(error.message(), ": NOPERM ")) return cli.Fail(error);
   return cli.Fail(WithAdvice(absl::PermissionDeniedError(error.message()),
                              "Grant that right with ACL SETUSER, or name another user."));
+}
+
+absl::StatusOr<uint64_t> ParseRateLimit(const std::string& text) {
+  const std::optional<uint64_t> bytes = text.empty() ? 0 : node::ParseMemory(text);
+  if (bytes.has_value()) return *bytes;
+  return absl::InvalidArgumentError(
+      absl::StrCat("not a size: ", text, " (for example 50mb, which means bytes per second)"));
 }
 
 ConnectOptions ForCopy(ConnectOptions options) {

@@ -2,6 +2,7 @@
 #ifndef SLOTMESH_ADMIN_CLI_COPY_SUPPORT_H_
 #define SLOTMESH_ADMIN_CLI_COPY_SUPPORT_H_
 
+#include <cstdint>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -29,6 +30,9 @@ class CopyLine {
 
 // As Invocation::Fail(), with advice for the refusals that any step of a copy may meet.
 int FailCopy(const Invocation& cli, const absl::Status& error);
+
+// The bytes per second that --rate-limit gives. 0, which means no limit, for an empty text.
+absl::StatusOr<uint64_t> ParseRateLimit(const std::string& text);
 
 // The cluster's options for a copy, which works on either kind of port.
 ConnectOptions ForCopy(ConnectOptions options);

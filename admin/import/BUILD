@@ -4,8 +4,11 @@ cc_folder(
     name = "import",
     deps = [
         "//admin/resp",
+        "//admin/view",
         "//node/codec",
+        "//node/data",
         "//node/resp",
+        "//node/threads",
         "//node/types",
         "//slots",
         "@absl",

@@ -35,9 +35,9 @@ struct Identities {
   std::map<std::string, Identity> histories;
 };
 
-void Add(const HostPort& asked, const OpenConnection& open, Identities* ids) {
+void Add(const HostPort& asked, const OpenConnection& open, int chain, Identities* ids) {
   HostPort server = asked;
-  for (int i = 0; i < kChainMax; ++i) {
+  for (int i = 0; i < chain; ++i) {
     absl::StatusOr<RespClient> client = open(server);
     if (!client.ok()) return;
     const absl::StatusOr<node::ReplyValue> about = client->Ask({"INFO", "server"});
@@ -55,45 +55,61 @@ void Add(const HostPort& asked, const OpenConnection& open, Identities* ids) {
   }
 }
 
-absl::Status Refuse(const HostPort& source, const HostPort& target) {
-  return absl::FailedPreconditionError(absl::StrCat(
-      "the source ", ToText(source), " and the target ", ToText(target),
-      " are the same server, or one replicates from the other: there is nothing to copy. Name the "
-      "other server as the argument, and a member of the slotmesh cluster with --node"));
+Identities IdentitiesOf(const CopySide& side, int chain) {
+  Identities ids;
+  for (const HostPort& server : side.Primaries()) Add(server, side.open(), chain, &ids);
+  Add(side.seed(), side.open(), chain, &ids);
+  return ids;
 }
 
-}  // namespace
+absl::Status Refuse(const HostPort& source, const HostPort& destination) {
+  return absl::FailedPreconditionError(absl::StrCat(
+      "the source ", ToText(source), " and the destination ", ToText(destination),
+      " are the same server, or one replicates from the other. Name the other server as the "
+      "argument, and a member of the slotmesh cluster with --node"));
+}
 
-absl::Status CheckApart(absl::Span<const HostPort> source, const OpenConnection& open_source,
-                        absl::Span<const HostPort> target, const OpenConnection& open_target) {
-  Identities of_source;
-  for (const HostPort& server : source) Add(server, open_source, &of_source);
-  Identities of_target;
-  for (const HostPort& server : target) Add(server, open_target, &of_target);
-  for (const auto& [id, one] : of_source.processes) {
-    const auto same = of_target.processes.find(id);
-    if (same != of_target.processes.end()) return Refuse(one.asked, same->second.asked);
-  }
-  // Two primaries share a history where one was started from the other's files.
-  for (const auto& [id, one] : of_source.histories) {
-    const auto same = of_target.histories.find(id);
-    if (same == of_target.histories.end()) continue;
-    if (one.copies || same->second.copies) return Refuse(one.asked, same->second.asked);
+absl::Status CheckOtherProcesses(const Identities& source, const Identities& destination) {
+  for (const auto& [id, one] : source.processes) {
+    const auto same = destination.processes.find(id);
+    if (same != destination.processes.end()) return Refuse(one.asked, same->second.asked);
   }
   return absl::OkStatus();
 }
 
-absl::Status CheckOtherCluster(RespClient& source, const HostPort& target,
-                               const OpenConnection& open_target, absl::Time now) {
+// CLIENT LIST of a single port covers all single ports of its cluster.
+absl::Status CheckOtherCluster(const CopySide& source, const CopySide& destination,
+                               absl::Time now) {
+  if (source.kind() != CopySide::Kind::kWholeDatabases) return absl::OkStatus();
   const std::string name = absl::StrCat("slotmesh-export-", absl::ToUnixNanos(now));
-  const absl::StatusOr<node::ReplyValue> named = source.Ask({"CLIENT", "SETNAME", name});
+  absl::StatusOr<RespClient> marked = source.open()(source.seed());
+  const auto named = marked.ok() ? marked->Ask({"CLIENT", "SETNAME", name}) : marked.status();
   if (!named.ok()) return named.status();
-  absl::StatusOr<RespClient> client = open_target(target);
-  if (!client.ok()) return client.status();
-  const absl::StatusOr<node::ReplyValue> clients = client->Ask({"CLIENT", "LIST"});
+  absl::StatusOr<RespClient> client = destination.open()(destination.seed());
+  const auto clients = client.ok() ? client->Ask({"CLIENT", "LIST"}) : client.status();
   if (!clients.ok() || !absl::StrContains(clients->text, name)) return clients.status();
-  return absl::FailedPreconditionError(absl::StrCat(
-      "the target ", ToText(target), " belongs to the same cluster: there is nothing to copy"));
+  return absl::FailedPreconditionError(absl::StrCat("the destination ", ToText(destination.seed()),
+                                                    " belongs to the same cluster as the source"));
+}
+
+}  // namespace
+
+absl::Status CheckApart(const CopySide& source, const CopySide& destination, absl::Time now) {
+  if (absl::Status other = CheckOtherCluster(source, destination, now); !other.ok()) return other;
+  const Identities of_source = IdentitiesOf(source, kChainMax);
+  const Identities of_destination = IdentitiesOf(destination, kChainMax);
+  // Two primaries share a history where one was started from the other's files.
+  for (const auto& [id, one] : of_source.histories) {
+    const auto same = of_destination.histories.find(id);
+    if (same == of_destination.histories.end()) continue;
+    if (one.copies || same->second.copies) return Refuse(one.asked, same->second.asked);
+  }
+  return CheckOtherProcesses(of_source, of_destination);
+}
+
+absl::Status CheckDistinct(const CopySide& source, const CopySide& destination, absl::Time now) {
+  if (absl::Status other = CheckOtherCluster(source, destination, now); !other.ok()) return other;
+  return CheckOtherProcesses(IdentitiesOf(source, 1), IdentitiesOf(destination, 1));
 }
 
 }  // namespace slotmesh::admin

@@ -5,21 +5,18 @@
 
 #include "absl/status/status.h"
 #include "absl/time/time.h"
-#include "absl/types/span.h"
-#include "admin/import/routes.h"
+#include "admin/import/copy_side.h"
 
 namespace slotmesh::admin {
 
 // FAILED_PRECONDITION, naming both, if a server of one side is one of the other, or copies one of
 // the other, or both copy a third one. By whatever address: the servers' own ids count. Servers
 // that do not answer, or do not say who they are, are passed over.
-absl::Status CheckApart(absl::Span<const HostPort> source, const OpenConnection& open_source,
-                        absl::Span<const HostPort> target, const OpenConnection& open_target);
+// `now` makes a connection's name unique, by which two single ports of one cluster are recognised.
+absl::Status CheckApart(const CopySide& source, const CopySide& destination, absl::Time now);
 
-// FAILED_PRECONDITION if `target` is a single port of the cluster to whose single port `source`
-// leads. Gives that connection a name that `now` makes unique, and looks for it at the target.
-absl::Status CheckOtherCluster(RespClient& source, const HostPort& target,
-                               const OpenConnection& open_target, absl::Time now);
+// As CheckApart(), but accepts sides that replicate from each other.
+absl::Status CheckDistinct(const CopySide& source, const CopySide& destination, absl::Time now);
 
 }  // namespace slotmesh::admin
 

@@ -44,8 +44,9 @@ absl::StatusOr<LibraryTexts> ListLibraryTexts(const HostPort& server, RespClient
 
 }  // namespace
 
-bool DeniesLibraries(RespClient& client) {
-  const absl::StatusOr<node::ReplyValue> list = client.Ask({"FUNCTION", "LIST"});
+bool DeniesLibraries(const CopySide& side) {
+  absl::StatusOr<RespClient> client = side.open()(side.seed());
+  const auto list = client.ok() ? client->Ask({"FUNCTION", "LIST"}) : client.status();
   return list.ok() && list->is_error() && list->text.starts_with("NOPERM");
 }
 
@@ -62,6 +63,27 @@ absl::StatusOr<SourceLibraries> ReadSourceLibraries(absl::Span<const HostPort> s
     }
   }
   return all;
+}
+
+absl::StatusOr<std::map<std::string, KeyMatch>> CompareLibraries(const CopySide& source,
+                                                                 const CopySide& destination) {
+  const auto wanted = ReadSourceLibraries(source.Primaries(), source.open());
+  if (!wanted.ok()) return wanted.status();
+  std::map<std::string, KeyMatch> differences;
+  for (const HostPort& primary : destination.Primaries()) {
+    absl::StatusOr<SourceLibraries> held = ReadSourceLibraries({primary}, destination.open());
+    if (!held.ok()) return held.status();
+    for (const auto& [name, code] : wanted->texts) {
+      const auto same = held->texts.extract(name);
+      if (same.empty()) {
+        differences[name] = KeyMatch::kMissing;
+      } else if (same.mapped() != code) {
+        differences[name] = KeyMatch::kOtherValue;
+      }
+    }
+    for (const auto& [name, code] : held->texts) differences[name] = KeyMatch::kExtra;
+  }
+  return differences;
 }
 
 absl::Status LibraryCopy::Sync(const LibraryTexts& wanted) {

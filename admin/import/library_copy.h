@@ -12,6 +12,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
+#include "admin/import/copy_side.h"
+#include "admin/import/key_match.h"
 #include "admin/import/writer.h"
 #include "admin/resp/locate.h"
 
@@ -25,12 +27,15 @@ struct SourceLibraries {
   std::set<std::string> disputed;  // The names for which the servers have different code.
 };
 
-// True if the user of that connection lacks the right to list libraries.
-bool DeniesLibraries(RespClient& client);
+// True if the side's user lacks the right to list libraries.
+bool DeniesLibraries(const CopySide& side);
 // Returns the libraries that any of `servers` has. The first server with a name supplies its code.
 // A server without the FUNCTION command has none. Fails unless all servers answer.
 absl::StatusOr<SourceLibraries> ReadSourceLibraries(absl::Span<const HostPort> servers,
                                                     const OpenConnection& open);
+// Returns the libraries in which any primary of the destination differs from the source.
+absl::StatusOr<std::map<std::string, KeyMatch>> CompareLibraries(const CopySide& source,
+                                                                 const CopySide& destination);
 
 class LibraryCopy {
  public:
@@ -42,6 +47,8 @@ class LibraryCopy {
   // calls wanted. FAILED_PRECONDITION if the target refuses a change, or would lose a library of
   // its own. After any other error, a later call completes the work.
   absl::Status Sync(const LibraryTexts& wanted);
+  // Treats a library of the destination as a copied one, so Sync() deletes it unless it is wanted.
+  void Adopt(const std::string& name) { copied_.insert(name); }
 
  private:
   struct Primary {

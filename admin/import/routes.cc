@@ -37,13 +37,21 @@ bool AddRange(const node::ReplyValue& range, const HostPort& asked, Routes* rout
   return true;
 }
 
+// `error` is the reply to CLUSTER SLOTS. Hosted servers refuse that command in their own words.
+bool IsStandalone(RespClient& client, const std::string& error) {
+  if (absl::StrContains(error, "cluster support disabled")) return true;
+  if (!error.starts_with("ERR ")) return false;
+  const absl::StatusOr<node::ReplyValue> info = client.Ask({"INFO", "cluster"});
+  return info.ok() && !info->is_error() && !absl::StrContains(info->text, "cluster_enabled:1");
+}
+
 }  // namespace
 
 absl::StatusOr<Routes> ReadRoutes(RespClient& client, const HostPort& asked) {
   const absl::StatusOr<node::ReplyValue> ranges = client.Ask({"CLUSTER", "SLOTS"});
   if (!ranges.ok()) return ranges.status();
   Routes routes;
-  if (ranges->is_error() && absl::StrContains(ranges->text, "cluster support disabled")) {
+  if (ranges->is_error() && IsStandalone(client, ranges->text)) {
     routes.primaries = {asked};
     routes.owner.fill(0);
     return routes;

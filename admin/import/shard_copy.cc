@@ -5,10 +5,9 @@
 #include <map>
 #include <utility>
 
-#include "absl/hash/hash.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "node/codec/rdb_format.h"
+#include "admin/import/key_match.h"
+#include "admin/import/side_reader.h"
 #include "slots/hash_slot.h"
 #include "slots/strings.h"
 
@@ -16,103 +15,90 @@ namespace slotmesh::admin {
 namespace {
 
 // How long the source has to be silent before the copy looks elsewhere.
-constexpr absl::Duration kSilence = absl::Milliseconds(200);
+constexpr absl::Duration kSilence = absl::Milliseconds(100);
 constexpr absl::Duration kCopyPause = absl::Milliseconds(50);
+constexpr absl::Duration kKeyCountInterval = absl::Seconds(1);
+// In a smaller batch, the round trips would dominate the time per key.
+constexpr size_t kTimedKeysMin = 64;
 
-size_t HashOf(int database, const std::string& key) { return absl::HashOf(database, key); }
-
-// Only the forms of streams have a stream id, the letter i, in their shape.
-bool IsStreamPayload(const std::string& payload) {
-  if (payload.empty()) return false;
-  const char* const shape = node::RdbFormOf(static_cast<node::RdbType>(payload.front())).shape;
-  return shape != nullptr && absl::StrContains(shape, 'i');
+absl::Status SourceLostKeys(const HostPort& server, const char* event) {
+  return absl::DataLossError(absl::StrCat(
+      "the source ", ToText(server), " ", event,
+      ". The destination keeps its keys. If the source has the right data, resume with --mirror"));
 }
 
 }  // namespace
 
 absl::Status ShardCopy::Run(bool scans) {
   absl::Status status;
-  while (true) {
-    status = source_ == nullptr ? absl::OkStatus() : Work(&scans);
-    const bool lost = source_ == nullptr || source_->broken();
-    if (!lost) break;
-    if (!shared_.clustered && !only_.has_value()) {
-      status = absl::DataLossError(
-          absl::StrCat("what has changed meanwhile is not known any more (", status.message(),
-                       "): begin again with an empty cluster"));
-      break;
+  for (;; scans = false) {
+    if (source_ != nullptr) {
+      status = Work(scans);
+      if (status.ok() || !source_->broken()) break;
     }
-    scans = false;
-    const absl::StatusOr<bool> again = Reopen();
+    const absl::StatusOr<bool> again = Reopen(status);
     status = again.status();
     if (!again.ok() || !*again) break;
   }
-  copying_ = false;
-  ended_ = true;
+  // A copy that has failed must never look finished, also before its error is recorded.
+  if (status.ok()) {
+    copying_ = false;
+    ended_ = true;
+  }
   return status;
 }
 
-absl::StatusOr<bool> ShardCopy::Reopen() {
+absl::StatusOr<bool> ShardCopy::Reopen(absl::Status error) {
   copying_ = true;
-  const absl::Time begin = now_();
+  finished_round_ = 0;
+  if (!lost_since_.has_value()) {
+    lost_since_ = now_();
+    ++losses_;
+  }
   while (!shared_.ends) {
     ++steps_;
     const slots::SlotSet own = shared_.slots_of(*this);
     if (own.empty() && source_ != nullptr) return false;
-    absl::StatusOr<std::unique_ptr<Source>> source = Source::Open(address_, open_, only_);
-    if (source.ok()) {
-      source_ = *std::move(source);
-      CopySlots(own, nullptr);
-      return true;
-    }
-    if (now_() - begin > kPatience) {
+    if (losses_ > kLossesMax || now_() - *lost_since_ > kSidePatience) {
       const std::string what = only_.has_value() ? absl::StrCat("the keys of database ", *only_)
-                                                 : absl::StrCat("slots ", own.ToString());
+                               : shared_.kind == CopySide::Kind::kCluster
+                                   ? absl::StrCat("slots ", own.ToString())
+                                   : "the last changes";
       return absl::UnavailableError(
-          absl::StrCat(what, " of the source are not copied: ", source.status().message()));
+          absl::StrCat(what, " of the source are not copied: ", error.message()));
     }
-    sleep_(kCopyPause);
+    if (!error.ok()) sleep_(kCopyPause);
+    absl::StatusOr<std::unique_ptr<Source>> source = shared_.open(address_, only_);
+    error = source.status();
+    if (!source.ok()) continue;
+    if (source_ != nullptr) {
+      const bool same_id = (*source)->run_id() == source_->run_id();
+      if (!same_id && shared_.kind == CopySide::Kind::kServer)
+        return SourceLostKeys(address_, "has restarted, or is another server now");
+      restarted_ = restarted_ || !same_id || source_->run_id().empty();
+    }
+    source_ = *std::move(source);
+    CopySlots(own, nullptr);
+    return true;
   }
   return false;
 }
 
-absl::Status ShardCopy::Work(bool* scans) {
-  if (*scans) {
-    absl::Status copied = CopyAll();
-    if (!copied.ok()) return copied;
-    *scans = false;
-  }
-  return Follow();
+// A restarted primary may still load its files or step down, so this waits until it serves a key.
+// Clients may have written to it by then, so it need not be empty.
+absl::Status ShardCopy::CheckRestart() {
+  if (!restarted_) return absl::OkStatus();
+  const absl::StatusOr<uint64_t> count = source_->CountKeys();
+  if (!count.ok()) return count.status();
+  if (*count * 2 < key_count_)
+    return SourceLostKeys(address_, "has restarted without most of its keys");
+  restarted_ = false;
+  return absl::OkStatus();
 }
 
-absl::Status ShardCopy::CopyAll() {
-  if (absl::Status noted = NoteDatabases(); !noted.ok()) return noted;
-  // Keys that come into others from now on are told as changes.
-  for (const int database : std::set<int>(databases_)) {
-    std::string cursor = "0";
-    do {
-      const absl::StatusOr<std::vector<std::string>> keys = source_->Scan(database, &cursor);
-      if (!keys.ok()) return keys.status();
-      if (absl::Status done = Copy(database, *keys, &shared_.copied); !done.ok()) return done;
-      if (absl::Status noted = NoteChanged(absl::ZeroDuration()); !noted.ok()) return noted;
-      // In between, lest the list of them grow as long as the source's.
-      const bool many = changed_.size() >= keys->size();
-      if (absl::Status done = many ? CopyChanged() : absl::OkStatus(); !done.ok()) {
-        return done;
-      }
-      if (shared_.round > 0 || shared_.ends) {
-        return absl::CancelledError("ended before all keys were copied");
-      }
-      const absl::StatusOr<bool> replaced = IsReplaced();
-      if (!replaced.ok()) return replaced.status();
-      if (*replaced) {
-        checks_role_ = true;  // Follow() ends by it.
-        return absl::OkStatus();
-      }
-      ++steps_;
-    } while (cursor != "0");
-  }
-  return absl::OkStatus();
+absl::Status ShardCopy::Work(bool scans) {
+  absl::Status done = scans ? Walk(shared_.slots_of(*this), /*first=*/true) : absl::OkStatus();
+  return done.ok() ? Follow() : done;
 }
 
 // A replica by now: the copy of the new primary has all its slots to copy.
@@ -124,67 +110,109 @@ absl::StatusOr<bool> ShardCopy::IsReplaced() {
 absl::Status ShardCopy::Follow() {
   while (!shared_.ends) {
     const absl::StatusOr<bool> replaced = IsReplaced();
-    if (!replaced.ok()) return replaced.status();
-    if (*replaced) return absl::OkStatus();
+    if (!replaced.ok() || *replaced) return replaced.status();
     const int round = shared_.round;
-    if (round > 0 && std::exchange(noted_all_, true)) {
-      sleep_(kCopyPause);
-    } else {
-      absl::Status noted = NoteChanged(round > 0 ? absl::InfiniteDuration() : kSilence);
-      if (!noted.ok()) return noted;
-      if (round > 0) {
-        for (const auto& [database, name] : streams_) changed_.insert(name);
-      }
-    }
-    TakeInbox();
-    if (absl::Status done = CopyChanged(); !done.ok()) return done;
-    if (absl::Status done = CopyMovedSlots(); !done.ok()) return done;
+    const absl::Time begin = now_();
+    const absl::Duration wait =
+        changed_.empty() ? std::clamp(pacer_.NextDue() - begin, absl::Milliseconds(1), kSilence)
+                         : absl::ZeroDuration();
+    absl::Status done = round > 0 && !noted_all_ ? NoteLastChanges() : NoteChanged(wait);
+    if (done.ok()) done = CopyChanged();
+    if (done.ok()) done = CopyMovedSlots();
+    if (!done.ok()) return done;
     ++steps_;
+    lost_since_.reset();
+    losses_ = 0;
     absl::MutexLock lock(&mutex_);
     copying_ = !moved_.empty();
-    if (changed_.empty() && inbox_.empty() && moved_.empty()) finished_round_ = round;
+    if (copying_ || !unserved_.empty() || !inbox_.empty()) continue;
+    copied_until_ = begin;
+    if (changed_.empty()) finished_round_ = round;
   }
   return absl::OkStatus();
 }
 
-// Infinite: all that has changed until now.
+absl::Status ShardCopy::NoteLastChanges() {
+  if (absl::Status noted = NoteChanged(absl::InfiniteDuration()); !noted.ok()) return noted;
+  noted_all_ = true;
+  for (std::string& name : pacer_.TakeAll()) changed_.insert(std::move(name));
+  for (const auto& [key, time] : streams_) changed_.insert(key.second);
+  return absl::OkStatus();
+}
+
 absl::Status ShardCopy::NoteChanged(absl::Duration wait) {
-  absl::StatusOr<std::vector<std::string>> keys =
+  absl::StatusOr<KeyChanges> changes =
       wait == absl::InfiniteDuration() ? source_->ChangedUntilNow() : source_->Changed(wait);
-  if (absl::IsDataLoss(keys.status()) && only_.has_value()) {
-    // The database has another owner, or some database of its shard was flushed or swapped.
-    CopySlots(slots::SlotSet::All(), nullptr);
-    return absl::OkStatus();
+  if (!changes.ok()) return changes.status();
+  if (noted_all_) {
+    // The end would never come if it copied these too.
+    absl::MutexLock lock(&shared_.mutex);
+    for (std::string& name : changes->names) {
+      if (shared_.late_keys.size() < ImportShared::kLateKeysMax)
+        shared_.late_keys.insert(std::move(name));
+    }
+  } else {
+    for (std::string& name : changes->names) NoteKey(std::move(name));
   }
-  if (absl::IsDataLoss(keys.status()) && shared_.clustered) {
-    // A replica forgets its data before it copies its new primary's.
-    const absl::StatusOr<bool> replica = source_->IsReplica();
-    if (!replica.ok()) return replica.status();
-    checks_role_ = *replica;
-    // Otherwise whole slots have left or arrived, or all keys were removed: nobody says which.
-    if (!*replica) CopySlots(shared_.slots_of(*this), nullptr);
-    return absl::OkStatus();
+  if (now_() - published_at_ >= kCopyPause) PublishBacklog();
+  if (changes->all) return OnAllChanged();
+  if (restarted_ || now_() - counted_at_ < kKeyCountInterval) return absl::OkStatus();
+  counted_at_ = now_();
+  const absl::StatusOr<uint64_t> count = source_->CountKeys();
+  key_count_ = count.value_or(key_count_);
+  return count.status();
+}
+
+absl::Status ShardCopy::OnAllChanged() {
+  if (shared_.kind == CopySide::Kind::kServer)
+    return SourceLostKeys(address_, "has replaced a whole database (FLUSHALL, FLUSHDB or SWAPDB)");
+  // Other users of the shard must not delay the end with their flushes.
+  if (noted_all_ && only_.has_value()) return absl::OkStatus();
+  // A replica discards its data before it copies its new primary's.
+  const absl::StatusOr<bool> replica = only_.has_value() ? false : source_->IsReplica();
+  if (!replica.ok()) return replica.status();
+  if (*replica) {
+    checks_role_ = true;
+  } else {
+    CopySlots(shared_.slots_of(*this), nullptr);
   }
-  if (!keys.ok()) return keys.status();
-  for (std::string& key : *keys) changed_.insert(std::move(key));
-  behind_ = changed_.size();
   return absl::OkStatus();
 }
 
-absl::Status ShardCopy::NoteDatabases() {
-  const absl::StatusOr<std::vector<int>> databases = source_->Databases();
-  if (databases.ok()) databases_.insert(databases->begin(), databases->end());
-  return databases.status();
+void ShardCopy::NoteKey(std::string name) {
+  if (noted_all_ || !pacer_.Defer(name, copied_until_)) {
+    changed_.insert(std::move(name));
+    return;
+  }
+  absl::MutexLock lock(&shared_.mutex);
+  if (shared_.busy_keys.size() < ImportShared::kBusyKeysMax)
+    shared_.busy_keys.insert(std::move(name));
 }
 
-void ShardCopy::NoteStreams(absl::Span<const KeyState> states) {
-  for (const KeyState& state : states) {
-    if (IsStreamPayload(state.payload)) {
-      streams_.emplace(state.database, state.key);
-    } else if (!streams_.empty()) {
-      streams_.erase(std::pair(state.database, state.key));
-    }
-  }
+absl::StatusOr<std::set<int>> ShardCopy::Databases() {
+  if (only_.has_value()) return std::set<int>{*only_};
+  const absl::StatusOr<std::vector<int>> used = source_->Databases();
+  if (!used.ok()) return used.status();
+  absl::MutexLock lock(&shared_.mutex);
+  shared_.databases.insert(used->begin(), used->end());
+  return shared_.databases;
+}
+
+void ShardCopy::PublishBacklog() {
+  published_at_ = now_();
+  const size_t small = changed_.size() + in_work_ + unserved_.size();
+  absl::MutexLock lock(&mutex_);
+  backlog_.keys = small + pacer_.waiting();
+  backlog_.copied.small_keys = copied_until_;
+  // A key in work has left the pacer, but is not written yet.
+  if (in_work_ == 0) backlog_.copied.large_keys = std::min(copied_until_, pacer_.OldestChange());
+  backlog_.time_per_key = time_per_key_;
+  backlog_.time_to_end = time_per_key_ * small + pacer_.WaitingCost() + time_for_streams_;
+}
+
+CopyBacklog ShardCopy::backlog() const {
+  absl::MutexLock lock(&mutex_);
+  return backlog_;
 }
 
 void ShardCopy::Hand(std::vector<std::string> keys) {
@@ -197,34 +225,40 @@ void ShardCopy::CopySlots(const slots::SlotSet& slots, const ShardCopy* before) 
   absl::MutexLock lock(&mutex_);
   moved_.push_back({slots, before, before == nullptr ? 0 : before->steps_.load()});
   copying_ = true;
+  finished_round_ = 0;
 }
 
-void ShardCopy::TakeInbox() {
-  absl::MutexLock lock(&mutex_);
-  for (std::string& key : std::exchange(inbox_, {})) changed_.insert(std::move(key));
-}
-
-// Nobody says in which database it was.
+// Tracking names no database, so each name is copied in all of them.
 absl::Status ShardCopy::CopyChanged() {
+  std::vector<std::string> handed;
+  {
+    absl::MutexLock lock(&mutex_);
+    handed.swap(inbox_);
+  }
+  for (std::string& name : handed) NoteKey(std::move(name));
+  for (std::string& name : std::exchange(unserved_, {})) changed_.insert(std::move(name));
+  if (std::optional<std::string> due = pacer_.TakeDue(now_())) changed_.insert(*std::move(due));
   if (changed_.empty()) return absl::OkStatus();
-  if (absl::Status noted = NoteDatabases(); !noted.ok()) return noted;
+  const absl::StatusOr<std::set<int>> databases = Databases();
+  if (!databases.ok()) return databases.status();
   const std::vector<std::string> keys(changed_.begin(), changed_.end());
   changed_.clear();
-  for (const int database : databases_) {
-    if (absl::Status done = Copy(database, keys, nullptr); !done.ok()) return done;
+  in_work_ = keys.size();
+  absl::Status done;
+  for (const int database : *databases) {
+    if (done.ok()) done = Copy(database, keys, nullptr);
   }
-  shared_.changed += keys.size();
-  behind_ = changed_.size();
-  if (changed_.empty()) {
+  shared_.changed += std::exchange(in_work_, 0);
+  if (!done.ok() || unserved_.empty()) {
     unserved_since_.reset();
   } else if (!unserved_since_.has_value()) {
     unserved_since_ = now_();
-  } else if (now_() - *unserved_since_ > kPatience) {
+  } else if (now_() - *unserved_since_ > kSidePatience) {
     return absl::UnavailableError(
-        absl::StrCat(Counted(changed_.size(), "key"), " of the source at ", ToText(address_),
-                     changed_.size() == 1 ? " is" : " are", " not copied: ", unserved_why_));
+        absl::StrCat(Counted(unserved_.size(), "key"), " of the source at ", ToText(address_),
+                     unserved_.size() == 1 ? " is" : " are", " not copied: ", unserved_why_));
   }
-  return absl::OkStatus();
+  return done;
 }
 
 // What the server before has read is written by now, or its copy has more to do first.
@@ -239,91 +273,163 @@ absl::Status ShardCopy::CopyMovedSlots() {
       return ready;
     });
   }
-  if (slots.empty()) return absl::OkStatus();
-  if (absl::Status noted = NoteDatabases(); !noted.ok()) return noted;
-  for (const int database : std::set<int>(databases_)) {
-    if (absl::Status done = CopySlotsOf(database, slots); !done.ok()) return done;
+  return slots.empty() ? absl::OkStatus() : Walk(slots, /*first=*/false);
+}
+
+// Tracking reports the keys that reach other databases from now on.
+absl::Status ShardCopy::Walk(const slots::SlotSet& slots, bool first) {
+  const absl::StatusOr<std::set<int>> databases = Databases();
+  if (!databases.ok()) return databases.status();
+  for (const int database : *databases) {
+    if (absl::Status done = WalkDatabase(database, slots, first); !done.ok()) return done;
   }
   return absl::OkStatus();
 }
 
-absl::Status ShardCopy::CopySlotsOf(int database, const slots::SlotSet& slots) {
-  absl::flat_hash_set<size_t> there;
+absl::Status ShardCopy::WalkDatabase(int database, const slots::SlotSet& slots, bool first) {
+  const bool removes = !first || shared_.rules.removes_extras;
+  KeyNames listed;
   std::string cursor = "0";
   do {
     absl::StatusOr<std::vector<std::string>> keys = source_->Scan(database, &cursor);
     if (!keys.ok()) return keys.status();
-    std::erase_if(*keys,
-                  [&](const std::string& key) { return !slots.Contains(slots::HashSlot(key)); });
-    for (const std::string& key : *keys) there.insert(HashOf(database, key));
-    if (absl::Status done = Copy(database, *keys, &shared_.changed); !done.ok()) return done;
-    // Other users of the shard must not delay the end with their writes and flushes.
-    if (only_.has_value() && noted_all_) continue;
-    if (absl::Status noted = NoteChanged(absl::ZeroDuration()); !noted.ok()) return noted;
+    lost_since_.reset();
+    std::erase_if(*keys, [&](const std::string& key) {
+      return !first && !slots.Contains(slots::HashSlot(key));
+    });
+    if (removes) {
+      for (const std::string& key : *keys) listed.Add(database, key);
+    }
+    absl::Status done = keys->empty()
+                            ? NoteChanged(absl::ZeroDuration())
+                            : Copy(database, *keys, first ? &shared_.copied : &shared_.changed);
+    // The list of changed keys must not grow as long as the source's.
+    if (done.ok() && changed_.size() >= ReadBatchSize::kKeysMax) done = CopyChanged();
+    if (!done.ok() || shared_.ends) return done;
+    if (first && shared_.round > 0)
+      return absl::CancelledError("ended before all keys were copied: resume with --mirror");
+    const absl::StatusOr<bool> replaced = IsReplaced();
+    if (!replaced.ok() || *replaced) {
+      checks_role_ = true;  // Follow() ends by it.
+      return replaced.status();
+    }
+    ++steps_;
   } while (cursor != "0");
-  // Those that were removed while nobody listened.
+  return removes ? RemoveGone(database, slots, listed) : absl::OkStatus();
+}
+
+absl::Status ShardCopy::RemoveGone(int database, const slots::SlotSet& slots,
+                                   const KeyNames& listed) {
   std::vector<std::string> gone;
-  absl::Status listed = writer_.ForEachKey(database, [&](absl::Span<const node::ReplyValue> keys) {
+  absl::Status noted;
+  absl::Status done = writer_.ForEachKey(database, [&](absl::Span<const node::ReplyValue> keys) {
     for (const node::ReplyValue& key : keys) {
-      const size_t name = HashOf(database, key.text);
-      if (slots.Contains(slots::HashSlot(key.text)) && !there.contains(name) && Known(name)) {
+      if (slots.Contains(slots::HashSlot(key.text)) && !listed.Contains(database, key.text) &&
+          !shared_.IsSpared(database, key.text)) {
         gone.push_back(key.text);
       }
     }
+    if (noted.ok()) noted = NoteChanged(absl::ZeroDuration());
   });
-  if (!listed.ok()) return listed;
+  done.Update(noted);
   // Keys of a slot that is on its way here may be with the server before: that one says.
-  return Copy(database, gone, &shared_.changed, /*asks=*/false);
-}
-
-// The target has this key from the source.
-bool ShardCopy::Known(size_t name) const {
-  if (!shared_.replace) return true;
-  absl::MutexLock lock(&shared_.mutex);
-  return shared_.names.contains(name);
+  return done.ok() ? Copy(database, gone, &shared_.changed, /*asks=*/false) : done;
 }
 
 void ShardCopy::NoteNames(std::vector<KeyState>* states) {
-  if (!shared_.replace || (!shared_.clustered && !only_.has_value())) return;
-  // A single port also reports the names that change in the other databases of the shard.
-  std::erase_if(*states, [this](const KeyState& state) {
-    return only_.has_value() && state.payload.empty() && !Known(HashOf(state.database, state.key));
-  });
-  absl::MutexLock lock(&shared_.mutex);
-  for (const KeyState& state : *states) shared_.names.insert(HashOf(state.database, state.key));
+  if (states->empty()) return;
+  const int database = states->front().database;
+  if (!shared_.rules.Spares(database)) return;
+  // The name may have changed in another database, such as a neighbour on a single port's shard.
+  if (only_.has_value() || shared_.rules.spared_databases.contains(database)) {
+    std::erase_if(*states, [&](const KeyState& state) {
+      return state.payload.empty() && shared_.IsSpared(database, state.key);
+    });
+  }
+  for (const KeyState& state : *states) shared_.copied_names.Add(database, state.key);
 }
 
 absl::Status ShardCopy::Copy(int database, absl::Span<const std::string> keys,
                              std::atomic<uint64_t>* count, bool asks) {
-  std::vector<Source::Elsewhere> elsewhere;
-  while (!keys.empty()) {
-    absl::StatusOr<Source::Taken> taken = source_->Take(database, keys, asks);
-    if (!taken.ok()) return taken.status();
-    NoteStreams(taken->states);
-    NoteNames(&taken->states);
-    std::vector<std::string> unreadable;
-    absl::Status done = writer_.Write(std::move(taken->states), {.unreadable = &unreadable});
-    if (done.ok() && !unreadable.empty())
-      done = CopyPlainly(database, unreadable, asks, &elsewhere);
-    if (!done.ok()) return done;
-    std::move(taken->elsewhere.begin(), taken->elsewhere.end(), std::back_inserter(elsewhere));
-    keys.remove_prefix(taken->count);
-    if (count != nullptr) *count += taken->count;
+  while (!keys.empty() && !shared_.ends) {
+    const absl::Span<const std::string> batch = keys.subspan(0, batch_.keys());
+    keys.remove_prefix(batch.size());
+    const absl::StatusOr<size_t> bytes = CopyBatch(database, batch, asks);
+    if (!bytes.ok()) return bytes.status();
+    if (count != nullptr) *count += batch.size();
+    batch_.OnRead(*bytes, shared_.rate.batch_bytes());
+    const absl::Time until = shared_.rate.Charge(now_(), *bytes);
+    while (!shared_.ends) {
+      if (absl::Status noted = NoteChanged(absl::ZeroDuration()); !noted.ok()) return noted;
+      const absl::Duration pause = shared_.rate.NextPause(now_(), until);
+      if (pause == absl::ZeroDuration()) break;
+      sleep_(pause);
+    }
   }
-  return Redirect(std::move(elsewhere));
+  return absl::OkStatus();
 }
 
-absl::Status ShardCopy::CopyPlainly(int database, absl::Span<const std::string> keys, bool asks,
-                                    std::vector<Source::Elsewhere>* elsewhere) {
-  absl::StatusOr<Source::Taken> taken = source_->TakePlainly(database, keys, asks);
-  if (!taken.ok()) return taken.status();
-  std::move(taken->elsewhere.begin(), taken->elsewhere.end(), std::back_inserter(*elsewhere));
-  for (const KeyState& state : taken->states) {
-    if (plain_names_.emplace(database, HashOf(database, state.key)).second)
-      ++shared_.copied_plainly;
+absl::StatusOr<size_t> ShardCopy::CopyBatch(int database, absl::Span<const std::string> keys,
+                                            bool asks) {
+  const absl::Time begin = now_();
+  absl::StatusOr<Source::Taken> read = source_->Take(database, keys, asks);
+  if (!read.ok()) return read.status();
+  std::vector<std::string> unreadable;
+  absl::StatusOr<size_t> bytes =
+      Write(*std::move(read), now_() - begin, {.unreadable = &unreadable});
+  if (!bytes.ok() || unreadable.empty()) return bytes;
+
+  read = source_->TakePlainly(database, unreadable, asks);
+  if (!read.ok()) return read.status();
+  for (const KeyState& state : read->states) shared_.copied_plainly.Add(database, state.key);
+  absl::StatusOr<size_t> more = Write(*std::move(read), now_() - begin, {});
+  if (more.ok()) *more += *bytes;
+  return more;
+}
+
+absl::StatusOr<size_t> ShardCopy::Write(Source::Taken read, absl::Duration dump_time,
+                                        const WriteOptions& options) {
+  struct Costly {
+    std::pair<int, std::string> key;
+    size_t bytes = 0;
+    bool stream = false;
+  };
+  absl::Status done = read.states.empty() ? absl::OkStatus() : CheckRestart();
+  if (!done.ok()) return done;
+  const absl::Time begin = now_();
+  const size_t count = read.states.size();
+  size_t bytes = 0;
+  std::vector<Costly> costly;
+  for (const KeyState& state : read.states) {
+    const size_t size = state.payload.size();
+    bytes += state.key.size() + size;
+    if (!streams_.empty()) {
+      const auto earlier = streams_.extract(std::pair(state.database, state.key));
+      if (!earlier.empty()) time_for_streams_ -= earlier.mapped();
+    }
+    if (const bool stream = IsStreamPayload(state.payload); stream || size >= kLargeKeyBytes) {
+      costly.push_back({{state.database, state.key}, size, stream});
+    } else {
+      pacer_.OnCopied(begin, state.database, state.key, size, {});
+    }
   }
-  NoteStreams(taken->states);
-  return writer_.Write(std::move(taken->states), {});
+  NoteNames(&read.states);
+  done = writer_.Write(std::move(read.states), options);
+  if (done.ok()) done = Redirect(std::move(read.elsewhere));
+  if (!done.ok()) return done;
+
+  // A pipeline's replies arrive together, so each key gets a share of the time by its size.
+  const absl::Duration copy_time = dump_time + (now_() - begin);
+  absl::Duration rest = copy_time;
+  for (const Costly& one : costly) {
+    const double share = static_cast<double>(one.bytes) / static_cast<double>(bytes);
+    const Pacer::Cost cost{dump_time * share, copy_time * share};
+    pacer_.OnCopied(begin, one.key.first, one.key.second, one.bytes, cost);
+    if (one.stream && streams_.emplace(one.key, cost.copy).second) time_for_streams_ += cost.copy;
+    rest -= cost.copy;
+  }
+  if (count >= kTimedKeysMin) time_per_key_ = rest / count;
+  return bytes;
 }
 
 absl::Status ShardCopy::Redirect(std::vector<Source::Elsewhere> elsewhere) {
@@ -336,7 +442,7 @@ absl::Status ShardCopy::Redirect(std::vector<Source::Elsewhere> elsewhere) {
       keys.push_back(std::move(one.key));
     } else {  // Again in a moment.
       unserved_why_ = one.error;
-      changed_.insert(std::move(one.key));
+      unserved_.push_back(std::move(one.key));
     }
   }
   for (auto& [name, given] : by_server) {

@@ -17,9 +17,15 @@
 #include <utility>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
 #include "absl/container/flat_hash_set.h"
 #include "absl/synchronization/mutex.h"
+#include "admin/import/copy_side.h"
+#include "admin/import/key_names.h"
+#include "admin/import/pacer.h"
+#include "admin/import/read_limits.h"
 #include "admin/import/source.h"
+#include "admin/import/suspects.h"
 #include "admin/import/writer.h"
 #include "slots/slot_set.h"
 
@@ -27,10 +33,32 @@ namespace slotmesh::admin {
 
 class ShardCopy;
 
-// What the copies of one import share.
+// What an import may do to the keys that the destination already has.
+struct CopyRules {
+  // True if the destination keeps the keys of this database that the source never had.
+  bool Spares(int database) const { return replace || spared_databases.contains(database); }
+
+  bool replace = false;
+  bool removes_extras = false;     // The first copy deletes the keys that the source lacks.
+  std::set<int> spared_databases;  // At the start, only the destination had keys in them.
+};
+
+// What the copies of one import share. The plain fields are set before any copy runs.
 struct ImportShared {
-  bool clustered = false;  // The source is a cluster: its slots may move, its primaries change.
-  bool replace = false;    // The target has keys that the source never had.
+  static constexpr size_t kBusyKeysMax = 20;
+  static constexpr size_t kLateKeysMax = 10'000;
+
+  // True if the key is the destination's own, and must stay.
+  bool IsSpared(int database, const std::string& name) const {
+    return rules.Spares(database) && !copied_names.Contains(database, name);
+  }
+
+  ReadRate& rate;
+  CopySide::Kind kind = CopySide::Kind::kServer;  // Of the source.
+  CopyRules rules;
+  // Connects to a server of the source, and starts tracking.
+  std::function<absl::StatusOr<std::unique_ptr<Source>>(const HostPort&, std::optional<int> only)>
+      open;
   // Gives keys to the copy of the server that answers for them.
   std::function<absl::Status(const HostPort& server, std::vector<std::string> keys)> hand_over;
   // Slots that the source's map gives to the copy's server.
@@ -38,16 +66,26 @@ struct ImportShared {
 
   std::atomic<uint64_t> copied = 0;
   std::atomic<uint64_t> changed = 0;
-  std::atomic<uint64_t> copied_plainly = 0;
   // 0 while changes are followed. In round 1 each copy copies what has changed until then, in later
   // ones only what others hand over or what moves.
   std::atomic<int> round = 0;
   std::atomic<bool> ends = false;  // The threads return.
+  KeyNames copied_names;           // Only in the databases that the rules spare.
+  KeyNames copied_plainly;
 
-  // With `replace`, for a cluster or a single port: hashes of the databases and names that were
-  // copied. Only these keys may be removed from the target.
   absl::Mutex mutex;
-  absl::flat_hash_set<size_t> names ABSL_GUARDED_BY(mutex);
+  // Those that had keys at some time. One that is empty by now may have lost its last key.
+  std::set<int> databases ABSL_GUARDED_BY(mutex);
+  std::set<std::string> busy_keys ABSL_GUARDED_BY(mutex);  // A Pacer has delayed them.
+  std::set<std::string> late_keys ABSL_GUARDED_BY(mutex);  // Reported after the end began.
+};
+
+// The work that a copy has left.
+struct CopyBacklog {
+  uint64_t keys = 0;
+  CopiedUntil copied;
+  absl::Duration time_to_end;
+  absl::Duration time_per_key;  // For a small one.
 };
 
 class ShardCopy {
@@ -55,16 +93,15 @@ class ShardCopy {
   // Without `source` the connection is opened by Run(), and all slots of the server are copied.
   // With `only`, the server is a single port, and only that database is copied.
   ShardCopy(HostPort address, std::optional<int> only, std::unique_ptr<Source> source,
-            OpenConnection open, const ClusterWriter::Environment& cluster, ImportShared& shared)
+            const ClusterWriter::Environment& destination, ImportShared& shared)
       : address_(std::move(address)),
         only_(only),
-        open_(std::move(open)),
-        now_(cluster.now),
-        sleep_(cluster.sleep),
+        now_(destination.now),
+        sleep_(destination.sleep),
         source_(std::move(source)),
-        writer_(cluster),
+        writer_(destination),
         shared_(shared),
-        databases_({only.value_or(0)}) {}
+        backlog_{.copied = {copied_until_, copied_until_}} {}
 
   // `scans`: copies all keys of the server first.
   absl::Status Run(bool scans);
@@ -72,13 +109,13 @@ class ShardCopy {
   // These may have changed.
   void Hand(std::vector<std::string> keys);
   // All keys of these slots have come to this server from that of `before`; null if nobody copied
-  // it. Those that were removed meanwhile are removed from the target as well.
+  // it. Those that were removed meanwhile are removed from the destination as well.
   void CopySlots(const slots::SlotSet& slots, const ShardCopy* before);
   // The server may be a replica by now: its copy ends then.
   void CheckRole() { checks_role_ = true; }
 
   const HostPort& address() const { return address_; }
-  uint64_t behind() const { return behind_; }
+  CopyBacklog backlog() const;
   // Some keys have not been copied once.
   bool copying() const { return copying_; }
   // Nothing was left to do at the end of this round.
@@ -86,7 +123,8 @@ class ShardCopy {
   bool ended() const { return ended_; }
 
  private:
-  static constexpr absl::Duration kPatience = absl::Minutes(1);
+  // The copy fails if it loses its connection so often without catching up in between.
+  static constexpr int kLossesMax = 10;
 
   struct SlotsToCopy {
     slots::SlotSet slots;
@@ -94,57 +132,77 @@ class ShardCopy {
     uint64_t steps = 0;  // That it had made.
   };
 
-  absl::Status Work(bool* scans);
-  absl::Status CopyAll();
+  absl::Status Work(bool scans);
   absl::Status Follow();
-  // Until the server answers again; nothing left to copy here if it has lost its slots meanwhile.
-  absl::StatusOr<bool> Reopen();
+  // Connects again. False if nothing is left to copy here, because the server has lost its slots.
+  absl::StatusOr<bool> Reopen(absl::Status error);
+  // DATA_LOSS if the server has lost its keys in a restart. Call before its keys are written.
+  absl::Status CheckRestart();
   absl::StatusOr<bool> IsReplaced();
+  // An infinite `wait` notes all changes until now.
   absl::Status NoteChanged(absl::Duration wait);
-  absl::Status NoteDatabases();
-  void NoteStreams(absl::Span<const KeyState> states);
-  void TakeInbox();
+  absl::Status OnAllChanged();
+  void NoteKey(std::string name);
+  // Adds the keys that the end must copy to changed_.
+  absl::Status NoteLastChanges();
+  absl::StatusOr<std::set<int>> Databases();
+  void PublishBacklog();
   absl::Status CopyChanged();
   absl::Status CopyMovedSlots();
-  absl::Status CopySlotsOf(int database, const slots::SlotSet& slots);
+  // Copies the keys of `slots`, and removes those that the source has lost. The `first` walk copies
+  // all keys of the server, and removes keys only if the rules say so.
+  absl::Status Walk(const slots::SlotSet& slots, bool first);
+  absl::Status WalkDatabase(int database, const slots::SlotSet& slots, bool first);
+  absl::Status RemoveGone(int database, const slots::SlotSet& slots, const KeyNames& listed);
   // `asks`: as Source::Take has it.
   absl::Status Copy(int database, absl::Span<const std::string> keys, std::atomic<uint64_t>* count,
                     bool asks = true);
-  // For keys whose payloads the cluster has refused.
-  absl::Status CopyPlainly(int database, absl::Span<const std::string> keys, bool asks,
-                           std::vector<Source::Elsewhere>* elsewhere);
+  // Returns the bytes that it has read.
+  absl::StatusOr<size_t> CopyBatch(int database, absl::Span<const std::string> keys, bool asks);
+  // Writes what `read` has taken from the source within `dump_time`, and records its cost.
+  absl::StatusOr<size_t> Write(Source::Taken read, absl::Duration dump_time,
+                               const WriteOptions& options);
   absl::Status Redirect(std::vector<Source::Elsewhere> elsewhere);
-  bool Known(size_t name) const;
-  // Records the names for Known(). May drop the removals of keys that were never copied.
+  // Records the names for ImportShared::IsSpared(). May drop the removals of spared keys.
   void NoteNames(std::vector<KeyState>* states);
 
   const HostPort address_;
   const std::optional<int> only_;
-  const OpenConnection open_;
   const std::function<absl::Time()> now_;
   const std::function<void(absl::Duration)> sleep_;
   std::unique_ptr<Source> source_;
   ClusterWriter writer_;
   ImportShared& shared_;
+  ReadBatchSize batch_;
+  Pacer pacer_;
   absl::flat_hash_set<std::string> changed_;
-  // By database and name. CLIENT TRACKING reports no change to a stream's groups or counters, so
-  // the end copies each stream again.
-  absl::flat_hash_set<std::pair<int, std::string>> streams_;
-  // Databases and hashed names, so that ImportShared::copied_plainly counts each key once.
-  absl::flat_hash_set<std::pair<int, size_t>> plain_names_;
-  // That had keys at some time: one that is empty by now may have lost the last.
-  std::set<int> databases_;
-  bool noted_all_ = false;                    // Of the first round of the end.
-  std::optional<absl::Time> unserved_since_;  // The source has keys that no server answers for.
+  size_t in_work_ = 0;  // Keys that CopyChanged() has taken from changed_.
+  // The time to copy each stream, by database and name. CLIENT TRACKING reports no change to a
+  // stream's groups or counters, so the end copies each stream again.
+  absl::flat_hash_map<std::pair<int, std::string>, absl::Duration> streams_;
+  absl::Duration time_for_streams_;
+  absl::Duration time_per_key_;
+  absl::Time copied_until_ = now_();  // Apart from the keys in pacer_.
+  absl::Time published_at_ = absl::InfinitePast();
+  bool noted_all_ = false;  // Of the first round of the end.
+
+  std::vector<std::string> unserved_;  // No server has answered for these keys.
+  std::optional<absl::Time> unserved_since_;
   std::string unserved_why_;
 
-  std::atomic<uint64_t> behind_ = 0;
+  std::optional<absl::Time> lost_since_;  // No connection has worked since then.
+  int losses_ = 0;
+  uint64_t key_count_ = 0;  // Of the server. It stays unchanged while restarted_ is set.
+  absl::Time counted_at_ = absl::InfinitePast();
+  bool restarted_ = false;
+
   std::atomic<uint64_t> steps_ = 0;  // Rises when all that was read has been written.
   std::atomic<int> finished_round_ = 0;
   std::atomic<bool> copying_ = true;
   std::atomic<bool> checks_role_ = false;
   std::atomic<bool> ended_ = false;
-  absl::Mutex mutex_;
+  mutable absl::Mutex mutex_;
+  CopyBacklog backlog_ ABSL_GUARDED_BY(mutex_);
   std::vector<std::string> inbox_ ABSL_GUARDED_BY(mutex_);
   std::vector<SlotsToCopy> moved_ ABSL_GUARDED_BY(mutex_);
 };

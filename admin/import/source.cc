@@ -10,16 +10,14 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "admin/import/plain_copy.h"
+#include "admin/view/info_fields.h"
 #include "node/resp/request_text.h"
 
 namespace slotmesh::admin {
 namespace {
 
-constexpr std::string_view kNews = "__redis__:invalidate";
 constexpr const char* kKeysAtOnce = "1000";
-// How much one round of DUMP should bring: enough to be fast, little enough to be held in memory.
-constexpr size_t kTakeBytes = 8 << 20;
-constexpr size_t kTakeMax = 1000;
+constexpr absl::Duration kKeepAliveInterval = absl::Milliseconds(500);  // Below any `timeout`.
 constexpr int kProbedDatabasesMax = 1024;
 
 // Another server of the cluster answers for the key, or one soon will.
@@ -47,9 +45,6 @@ std::optional<HostPort> ServerIn(const std::string& error, const HostPort& asked
   const absl::StatusOr<HostPort> server = ParseHostPort(host + error.substr(at));
   return server.ok() ? std::optional(*server) : std::nullopt;
 }
-
-// Of what PTTL replies, which is negative for keys that have none.
-int64_t TtlOf(int64_t pttl) { return pttl < 0 ? 0 : std::max<int64_t>(1, pttl); }
 
 std::vector<int> DatabasesIn(const std::string& keyspace) {
   std::vector<int> databases;
@@ -89,113 +84,133 @@ absl::StatusOr<std::vector<int>> ProbeDatabases(RespClient& client) {
 }
 
 absl::StatusOr<std::unique_ptr<Source>> Source::Open(const HostPort& address,
-                                                     const OpenConnection& open,
-                                                     std::optional<int> only) {
-  absl::StatusOr<RespClient> data = open(address);
+                                                     const Options& options) {
+  absl::StatusOr<RespClient> data = options.open(address);
   if (!data.ok()) return data.status();
-  absl::StatusOr<RespClient> news = open(address);
-  if (!news.ok()) return news.status();
-  std::unique_ptr<Source> source(new Source(address, only, *std::move(data), *std::move(news)));
-  const absl::Status followed = only.has_value() ? source->FollowOne(*only) : source->Follow();
-  if (!followed.ok()) return followed;
+  std::unique_ptr<Source> source(new Source(address, options, *std::move(data)));
+  absl::Status ready = source->Identify();
+  if (ready.ok() && options.tracking != Tracking::kNone) ready = source->Track();
+  if (!ready.ok()) return ready;
   return source;
 }
 
-absl::Status Source::Explain(const absl::Status& status) const {
-  return absl::Status(status.code(), absl::StrCat(ToText(address_), ": ", status.message()));
-}
-
-absl::Status Source::Break(const absl::Status& status) {
-  broken_ = true;
-  return Explain(status);
-}
-
-absl::StatusOr<node::ReplyValue> Source::Ask(const std::vector<std::string>& words) {
-  absl::StatusOr<node::ReplyValue> reply = data_.Ask(words);
-  if (!reply.ok()) return Break(reply.status());
-  if (!reply->is_error()) return reply;
-  return Explain(absl::FailedPreconditionError(absl::StrCat(words[0], ": ", reply->text)));
-}
-
-// Tracking does not report SWAPDB. Returns 0 if the server does not show its statistics.
-uint64_t Source::CountSwaps() {
-  const absl::StatusOr<node::ReplyValue> stats = Ask({"INFO", "commandstats"});
-  constexpr std::string_view kField = "cmdstat_swapdb:calls=";
-  const size_t at = stats.ok() ? stats->text.find(kField) : std::string::npos;
-  if (at == std::string::npos) return 0;
-  return std::strtoull(stats->text.c_str() + at + kField.size(), nullptr, 10);
-}
-
-absl::Status Source::Follow() {
-  const absl::StatusOr<node::ReplyValue> id = news_.Ask({"CLIENT", "ID"});
-  if (!id.ok()) return Explain(id.status());
-  if (id->is_error()) return Explain(absl::FailedPreconditionError(id->text));
-  const absl::StatusOr<node::ReplyValue> listens = news_.Ask({"SUBSCRIBE", std::string(kNews)});
-  if (!listens.ok()) return Explain(listens.status());
-  if (listens->is_error()) return Explain(absl::FailedPreconditionError(listens->text));
-  swaps_ = CountSwaps();
-  return Ask({"CLIENT", "TRACKING", "ON", "REDIRECT", absl::StrCat(id->integer), "BCAST"}).status();
-}
-
-// The single port tracks only the shard of the selected database. news_ tracks for itself instead
-// of being a REDIRECT target, because a load balancer may give each connection another node. Its
-// requests and its invalidations then take the same way, in order.
-absl::Status Source::FollowOne(int database) {
-  const std::vector<std::string> requests[] = {{"HELLO", "3"},
-                                               {"SELECT", absl::StrCat(database)},
-                                               {"CLIENT", "TRACKING", "ON", "BCAST"},
-                                               {"DBSIZE"}};
-  for (const std::vector<std::string>& words : requests) {
-    absl::StatusOr<node::ReplyValue> reply = news_.Ask(words);
-    // The caller has read no key yet, so these invalidations do not matter.
-    while (reply.ok() && reply->kind == node::ReplyKind::kPush) reply = news_.Next();
-    if (!reply.ok()) return Explain(reply.status());
-    if (reply->is_error()) {
-      return Explain(absl::FailedPreconditionError(absl::StrCat(words[0], ": ", reply->text)));
-    }
+absl::Status Source::Identify() {
+  const absl::Time asked = options_.now();
+  const absl::StatusOr<node::ReplyValue> info = data_.Ask({"INFO", "server"});
+  if (!info.ok()) return info.status();
+  if (info->is_error() && IsTransientError(info->text)) return data_.Refusal("INFO", info->text);
+  const InfoFields fields = ParseInfoFields(info->text);
+  run_id_ = InfoField(fields, "run_id");
+  if (const auto micros = static_cast<int64_t>(InfoNumber(fields, "server_time_usec"));
+      micros > 0) {
+    // The server has read its clock during the request, so a slow reply must not look like skew.
+    const absl::Time there = absl::FromUnixMicros(micros);
+    clock_ahead_ = there - std::max(asked, std::min(there, options_.now()));
   }
   return absl::OkStatus();
 }
 
+absl::Status Source::OpenFeed(bool redirected) {
+  absl::StatusOr<RespClient> client = options_.open(address_);
+  if (!client.ok()) return client.status();
+  ChangeFeed feed({address_, *std::move(client), options_.keeps_waiting}, options_.only);
+  absl::Status tracked = redirected ? feed.TrackThrough(data_) : feed.TrackItself();
+  if (tracked.ok()) feed_.emplace(std::move(feed));
+  return tracked;
+}
+
+absl::Status Source::Track() {
+  absl::Status tracked = OpenFeed(/*redirected=*/false);
+  // A load balancer may give each connection to a single port another node.
+  if (!tracked.ok() && !options_.only.has_value()) tracked = OpenFeed(/*redirected=*/true);
+  if (!tracked.ok() && !absl::IsFailedPrecondition(tracked)) return tracked;
+  if (tracked.ok() || options_.tracking == Tracking::kIfAllowed) return HasSwapped().status();
+  return absl::FailedPreconditionError(
+      absl::StrCat(tracked.message(), ". Without CLIENT TRACKING, only --once can copy"));
+}
+
+// Redis and Valkey do not report SWAPDB through tracking. A server may hide its statistics.
+absl::StatusOr<bool> Source::HasSwapped() {
+  if (options_.only.has_value()) return false;
+  const absl::StatusOr<node::ReplyValue> stats = data_.Ask({"INFO", "commandstats"});
+  if (!stats.ok()) return stats.status();
+  if (stats->is_error()) return false;
+  constexpr std::string_view kField = "cmdstat_swapdb:calls=";
+  const size_t at = stats->text.find(kField);
+  const uint64_t swaps = at == std::string::npos
+                             ? 0
+                             : std::strtoull(stats->text.c_str() + at + kField.size(), nullptr, 10);
+  return std::exchange(swaps_, swaps) < swaps;
+}
+
+absl::Status Source::PreferDeadlines() {
+  if (absl::Status selected = Select(options_.only.value_or(database_)).status(); !selected.ok())
+    return selected;
+  const absl::StatusOr<node::ReplyValue> reply = data_.Ask({"PEXPIRETIME", ""});
+  reads_deadlines_ = reply.ok() && (!reply->is_error() || IsTransientError(reply->text));
+  return reply.status();
+}
+
+KeyState Source::StateOf(int database, const std::string& key, std::string payload,
+                         int64_t ttl) const {
+  if (ttl < 0) return {database, key, std::move(payload)};
+  return {database, key, std::move(payload), std::max<int64_t>(1, ttl), reads_deadlines_};
+}
+
 absl::StatusOr<std::vector<int>> Source::Databases() {
-  if (only_.has_value()) return std::vector<int>{*only_};
-  const absl::StatusOr<node::ReplyValue> keyspace = Ask({"INFO", "keyspace"});
+  if (options_.only.has_value()) return std::vector<int>{*options_.only};
+  const absl::StatusOr<node::ReplyValue> keyspace = data_.Require({"INFO", "keyspace"});
   if (!keyspace.ok()) return keyspace.status();
   return DatabasesIn(keyspace->text);
 }
 
+// Some hosted servers lack ROLE.
 absl::StatusOr<bool> Source::IsReplica() {
-  const absl::StatusOr<node::ReplyValue> role = Ask({"ROLE"});
-  if (!role.ok()) return role.status();
-  return !role->elements.empty() && role->elements[0].text == "slave";
+  const absl::StatusOr<node::ReplyValue> info = data_.Require({"INFO", "replication"});
+  if (!info.ok()) return info.status();
+  return InfoField(ParseInfoFields(info->text), "role") == "slave";
 }
 
 absl::StatusOr<uint64_t> Source::CountKeys() {
-  const absl::StatusOr<std::vector<int>> databases = Databases();
-  if (!databases.ok()) return databases.status();
-  uint64_t count = 0;
-  for (const int database : *databases) {
-    if (const absl::Status selected = Select(database); !selected.ok()) return selected;
-    const absl::StatusOr<node::ReplyValue> keys = Ask({"DBSIZE"});
-    if (!keys.ok()) return keys.status();
-    count += static_cast<uint64_t>(keys->integer);
+  if (!options_.only.has_value()) {
+    const absl::StatusOr<node::ReplyValue> keyspace = data_.Require({"INFO", "keyspace"});
+    if (!keyspace.ok()) return keyspace.status();
+    return InfoKeys(ParseInfoFields(keyspace->text));
   }
-  return count;
+  if (absl::Status selected = Select(*options_.only).status(); !selected.ok()) return selected;
+  const absl::StatusOr<node::ReplyValue> keys = data_.Require({"DBSIZE"});
+  if (!keys.ok()) return keys.status();
+  return static_cast<uint64_t>(keys->integer);
 }
 
-absl::Status Source::Select(int database) {
-  if (database == database_) return absl::OkStatus();
-  const absl::Status selected = Ask({"SELECT", absl::StrCat(database)}).status();
-  if (selected.ok()) database_ = database;
-  return selected;
+absl::StatusOr<bool> Source::Select(int database) {
+  if (database == database_) return true;
+  const absl::StatusOr<node::ReplyValue> reply = data_.Ask({"SELECT", absl::StrCat(database)});
+  if (!reply.ok()) return reply.status();
+  if (!reply->is_error()) {
+    database_ = database;
+    return true;
+  }
+  // Servers refuse a database that they lack in many ways. One with keys must never read as empty.
+  if (reply->text.starts_with("ERR ")) {
+    const absl::StatusOr<std::vector<int>> used = Databases();
+    if (!used.ok()) return used.status();
+    if (std::ranges::count(*used, database) == 0) return false;
+  }
+  return data_.Refusal("SELECT", reply->text);
 }
 
 absl::StatusOr<std::vector<std::string>> Source::Scan(int database, std::string* cursor) {
-  if (const absl::Status selected = Select(database); !selected.ok()) return selected;
-  absl::StatusOr<node::ReplyValue> page = Ask({"SCAN", *cursor, "COUNT", kKeysAtOnce});
+  const absl::StatusOr<bool> exists = Select(database);
+  if (!exists.ok()) return exists.status();
+  if (!*exists) {
+    *cursor = "0";
+    return std::vector<std::string>();
+  }
+  absl::StatusOr<node::ReplyValue> page = data_.Require({"SCAN", *cursor, "COUNT", kKeysAtOnce});
   if (!page.ok()) return page.status();
   if (page->elements.size() != 2)
-    return Explain(absl::DataLossError("a reply to SCAN that is none"));
+    return About(address_, absl::DataLossError("a malformed reply to SCAN"));
   *cursor = page->elements[0].text;
   std::vector<std::string> keys;
   for (node::ReplyValue& key : page->elements[1].elements) keys.push_back(std::move(key.text));
@@ -204,10 +219,15 @@ absl::StatusOr<std::vector<std::string>> Source::Scan(int database, std::string*
 
 absl::StatusOr<Source::Taken> Source::Take(int database, absl::Span<const std::string> keys,
                                            bool asks) {
-  if (const absl::Status selected = Select(database); !selected.ok()) return selected;
+  const absl::StatusOr<bool> exists = Select(database);
+  if (!exists.ok()) return exists.status();
   Taken taken;
-  taken.count = std::min(keys.size(), take_max_);
-  const absl::Status done = TakeSome(database, keys.first(taken.count), /*asks=*/false, &taken);
+  taken.states.reserve(keys.size());
+  if (!*exists) {
+    for (const std::string& key : keys) taken.states.push_back({database, key});
+    return taken;
+  }
+  const absl::Status done = TakeSome(database, keys, /*asks=*/false, &taken);
   if (!done.ok()) return done;
   if (taken.elsewhere.empty() || !asks) return taken;
   // The slot may be on its way here, and the key be here already.
@@ -229,20 +249,19 @@ absl::Status Source::TakeSome(int database, absl::Span<const std::string> keys, 
   if (keys.empty()) return absl::OkStatus();
   std::string requests;
   for (const std::string& key : keys) {
-    for (const char* command : {"PTTL", "DUMP"}) {
+    for (const char* command : {ttl_command(), "DUMP"}) {
       if (asks) node::AppendRequest(requests, {"ASKING"});
       node::AppendRequest(requests, {command, key});
     }
   }
-  if (const absl::Status sent = data_.Send(requests); !sent.ok()) return Break(sent);
-  size_t bytes = 0;
+  if (const absl::Status sent = data_.Send(requests); !sent.ok()) return sent;
   absl::Status refused;
   for (const std::string& key : keys) {
     node::ReplyValue replies[2];
     for (node::ReplyValue& reply : replies) {
       for (int i = asks ? 0 : 1; i < 2; ++i) {
         absl::StatusOr<node::ReplyValue> next = data_.Next();
-        if (!next.ok()) return Break(next.status());
+        if (!next.ok()) return next.status();
         reply = *std::move(next);
       }
     }
@@ -252,17 +271,12 @@ absl::Status Source::TakeSome(int database, absl::Span<const std::string> keys, 
       taken->elsewhere.push_back({key, ServerIn(error, address_), error});
       continue;
     }
-    for (const node::ReplyValue& reply : replies) {
-      if (reply.is_error()) refused = absl::FailedPreconditionError(reply.text);
-    }
-    bytes += payload.text.size();
+    if (ttl.is_error()) refused = data_.Refusal(ttl_command(), ttl.text);
+    if (payload.is_error()) refused = data_.Refusal("DUMP", payload.text);
     RelabelNewerPayload(&payload.text);
-    taken->states.push_back({database, key, std::move(payload.text), TtlOf(ttl.integer)});
+    taken->states.push_back(StateOf(database, key, std::move(payload.text), ttl.integer));
   }
-  if (!refused.ok()) return Explain(refused);
-  if (bytes > kTakeBytes) take_max_ = std::max<size_t>(1, take_max_ / 2);
-  if (bytes < kTakeBytes / 4) take_max_ = std::min(kTakeMax, take_max_ * 2);
-  return absl::OkStatus();
+  return refused;
 }
 
 absl::StatusOr<KeyState> Source::ReadPlainly(int database, const std::string& key, bool asks) {
@@ -270,21 +284,21 @@ absl::StatusOr<KeyState> Source::ReadPlainly(int database, const std::string& ke
     absl::StatusOr<node::ReplyValue> reply = node::ReplyValue();
     if (asks) reply = data_.Ask({"ASKING"});
     if (reply.ok()) reply = data_.Ask(words);
-    if (!reply.ok()) return Break(reply.status());
+    if (!reply.ok()) return reply.status();
     if (reply->is_error()) return absl::AbortedError(reply->text);
     return reply;
   };
-  const absl::StatusOr<node::ReplyValue> ttl = ask({"PTTL", key});
+  const absl::StatusOr<node::ReplyValue> ttl = ask({ttl_command(), key});
   if (!ttl.ok()) return ttl.status();
   absl::StatusOr<std::string> payload = ReadAsPayload(key, ask);
   if (!payload.ok()) return payload.status();
-  return KeyState{database, key, *std::move(payload), TtlOf(ttl->integer)};
+  return StateOf(database, key, *std::move(payload), ttl->integer);
 }
 
 absl::StatusOr<Source::Taken> Source::TakePlainly(int database, absl::Span<const std::string> keys,
                                                   bool asks) {
-  if (const absl::Status selected = Select(database); !selected.ok()) return selected;
-  Taken taken{.count = keys.size()};
+  if (const absl::Status selected = Select(database).status(); !selected.ok()) return selected;
+  Taken taken;
   for (const std::string& key : keys) {
     absl::StatusOr<KeyState> state = ReadPlainly(database, key, /*asks=*/false);
     if (asks && absl::StartsWith(state.status().message(), "MOVED ")) {
@@ -293,67 +307,37 @@ absl::StatusOr<Source::Taken> Source::TakePlainly(int database, absl::Span<const
     const std::string error(state.status().message());
     if (state.ok()) {
       taken.states.push_back(*std::move(state));
-    } else if (broken_) {
+    } else if (broken()) {
       return state.status();
     } else if (SaysElsewhere(error) || SaysChanged(error)) {
       taken.elsewhere.push_back({key, ServerIn(error, address_), error});
     } else {
       return absl::FailedPreconditionError(
-          absl::StrCat("the target refuses the key \"", absl::CHexEscape(key), "\": ", error));
+          absl::StrCat("the destination refuses the key \"", absl::CHexEscape(key), "\": ", error));
     }
   }
   return taken;
 }
 
-absl::Status Source::AddNews(node::ReplyValue& news, std::vector<std::string>* keys) const {
-  std::vector<node::ReplyValue>& words = news.elements;
-  const bool pushed = words.size() == 2 && words[0].text == "invalidate";
-  if (!pushed && (words.size() != 3 || words[1].text != kNews)) return absl::OkStatus();
-  if (words.back().is_null()) {
-    return Explain(absl::DataLossError(
-        "all of its data was removed (FLUSHALL): begin again with an empty cluster"));
-  }
-  for (node::ReplyValue& key : words.back().elements) keys->push_back(std::move(key.text));
-  return absl::OkStatus();
+absl::StatusOr<KeyChanges> Source::Changed(absl::Duration wait) {
+  if (options_.now() - caught_up_at_ >= kKeepAliveInterval) return ChangedUntilNow();
+  KeyChanges changes;
+  const absl::Status polled = tracks() ? feed_->Poll(wait, &changes) : data_.Listen(wait).status();
+  if (!polled.ok()) return polled;
+  return changes;
 }
 
-absl::StatusOr<std::vector<std::string>> Source::Changed(absl::Duration wait) {
-  std::vector<std::string> keys;
-  while (true) {
-    absl::StatusOr<std::optional<node::ReplyValue>> news =
-        news_.Listen(keys.empty() ? wait : absl::ZeroDuration());
-    if (!news.ok()) return Break(news.status());
-    if (!news->has_value()) return keys;
-    if (const absl::Status added = AddNews(**news, &keys); !added.ok()) return added;
-  }
-}
-
-// The server answers behind all that it has said before. On a single port, DBSIZE reaches the
-// database's owner, which may send the broadcasts of one turn behind the replies of that turn. The
-// second request therefore collects what the first has overtaken.
-absl::StatusOr<std::vector<std::string>> Source::ChangedUntilNow() {
-  std::vector<std::string> keys;
-  absl::Status done = AwaitNews(only_.has_value() ? "DBSIZE" : "PING", &keys);
-  if (done.ok() && only_.has_value()) done = AwaitNews("DBSIZE", &keys);
+absl::StatusOr<KeyChanges> Source::ChangedUntilNow() {
+  KeyChanges changes;
+  absl::Status done = tracks() ? feed_->CatchUp(&changes) : absl::OkStatus();
+  // For other sources, HasSwapped() keeps this connection busy.
+  if (done.ok() && options_.only.has_value()) done = CountKeys().status();
   if (!done.ok()) return done;
-  if (only_.has_value()) return keys;
-  const uint64_t swaps = CountSwaps();
-  if (std::exchange(swaps_, swaps) >= swaps) return keys;
-  return Explain(absl::DataLossError(
-      "its databases were swapped (SWAPDB): begin again with an empty cluster"));
-}
-
-absl::Status Source::AwaitNews(const char* command, std::vector<std::string>* keys) {
-  std::string request;
-  node::AppendRequest(request, {command});
-  if (const absl::Status sent = news_.Send(request); !sent.ok()) return Break(sent);
-  while (true) {
-    absl::StatusOr<node::ReplyValue> news = news_.Next();
-    if (!news.ok()) return Break(news.status());
-    if (news->is_error()) return Explain(absl::FailedPreconditionError(news->text));
-    if (news->kind != node::ReplyKind::kPush && news->elements.size() != 3) return absl::OkStatus();
-    if (absl::Status added = AddNews(*news, keys); !added.ok()) return added;
-  }
+  const absl::StatusOr<bool> swapped = HasSwapped();
+  if (!swapped.ok()) return swapped.status();
+  changes.all = changes.all || *swapped;
+  caught_up_at_ = options_.now();
+  return changes;
 }
 
 }  // namespace slotmesh::admin

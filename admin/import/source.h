@@ -1,21 +1,24 @@
-// One server whose data is copied while it is written to, as any client could: its keys are walked
-// with SCAN and taken with DUMP, and CLIENT TRACKING tells which have changed since.
+// Source reads one server as any client could, while others write to it: SCAN lists its keys, DUMP
+// reads them, and CLIENT TRACKING reports which have changed.
 //
-// Used by one thread. Blocks for as long as the server takes. A server that is older than Redis 6
-// cannot be followed. What the server forgets to tell, because the connection broke, cannot be
-// found out here: broken() says that this may be so.
+// Blocking and thread-compatible. A database that the server lacks reads as an empty one.
 #ifndef SLOTMESH_ADMIN_IMPORT_SOURCE_H_
 #define SLOTMESH_ADMIN_IMPORT_SOURCE_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "absl/types/span.h"
+#include "admin/import/change_feed.h"
+#include "admin/import/patient_client.h"
 #include "admin/import/routes.h"
 
 namespace slotmesh::admin {
@@ -46,68 +49,84 @@ class Source {
     std::string error;               // The server's words.
   };
   struct Taken {
-    size_t count = 0;  // So many of the keys are done.
     std::vector<KeyState> states;
     std::vector<Elsewhere> elsewhere;
   };
+  enum class Tracking : uint8_t { kNone, kIfAllowed, kRequired };
+  struct Options {
+    OpenConnection open;
+    std::function<absl::Time()> now;
+    std::function<bool()> keeps_waiting;  // As for a PatientClient.
+    Tracking tracking = Tracking::kNone;
+    std::optional<int> only;  // The source is this one database of a single port.
+  };
 
-  // From here on changes are noted. FAILED_PRECONDITION with the server's words if it does not let
-  // itself be followed. With `only`, the source is that one database of a single port.
+  // FAILED_PRECONDITION with the server's words if it refuses tracking that is required.
   static absl::StatusOr<std::unique_ptr<Source>> Open(const HostPort& address,
-                                                      const OpenConnection& open,
-                                                      std::optional<int> only = std::nullopt);
+                                                      const Options& options);
+
+  // The id of the server's process. Empty if it does not say.
+  const std::string& run_id() const { return run_id_; }
+  // How far the server's clock is ahead of the tool's. Absent if it does not say.
+  std::optional<absl::Duration> clock_ahead() const { return clock_ahead_; }
+  bool tracks() const { return feed_.has_value(); }
+  // Makes later states carry deadlines instead of remaining times, if the server has PEXPIRETIME.
+  absl::Status PreferDeadlines();
 
   // Those that have keys now.
   absl::StatusOr<std::vector<int>> Databases();
   // In all of them.
   absl::StatusOr<uint64_t> CountKeys();
-  // It copies another server, which the changes of its own keys come from.
   absl::StatusOr<bool> IsReplica();
 
   // Some keys of the database. *cursor is "0" to begin with, and is so again at the end.
   absl::StatusOr<std::vector<std::string>> Scan(int database, std::string* cursor);
-  // What they hold, one after the other, as much as is wise at a time: at least one of them.
+  // Reads the keys in one pipeline. Without `asks`, the results keep their order.
   // `asks`: a key of a slot that is on its way here is here or gone. REQUIRES then: the server
   // before has said so, or this one has told that the key was changed.
   absl::StatusOr<Taken> Take(int database, absl::Span<const std::string> keys, bool asks);
-  // As Take, but reads each key with ordinary commands instead of DUMP, and takes all of them.
+  // As Take, but reads each key with ordinary commands instead of DUMP.
   // FAILED_PRECONDITION names the first key of a type that cannot be read in this way.
   absl::StatusOr<Taken> TakePlainly(int database, absl::Span<const std::string> keys, bool asks);
-  // Names of keys that were changed or removed, in whatever database; waits for the first.
-  // DATA_LOSS if all keys were removed at once.
-  absl::StatusOr<std::vector<std::string>> Changed(absl::Duration wait);
-  // All that were changed before this call and not named yet. DATA_LOSS also after SWAPDB.
-  absl::StatusOr<std::vector<std::string>> ChangedUntilNow();
+  // The changes that have arrived. Waits up to `wait` for the first. Regular calls keep the server
+  // from closing the connections as idle.
+  absl::StatusOr<KeyChanges> Changed(absl::Duration wait);
+  // All changes before this call that were not returned yet.
+  absl::StatusOr<KeyChanges> ChangedUntilNow();
 
-  // A connection has failed: changes may have gone unnoticed.
-  bool broken() const { return broken_; }
+  // True if a connection has failed. Changes may have gone unnoticed.
+  bool broken() const { return data_.broken() || (feed_.has_value() && feed_->broken()); }
 
  private:
-  Source(const HostPort& address, std::optional<int> only, RespClient data, RespClient news)
-      : address_(address), only_(only), data_(std::move(data)), news_(std::move(news)) {}
-  absl::Status Follow();
-  absl::Status FollowOne(int database);
-  uint64_t CountSwaps();
-  // Sends a request on news_. Adds the keys that are reported before its reply to *keys.
-  absl::Status AwaitNews(const char* command, std::vector<std::string>* keys);
-  absl::StatusOr<node::ReplyValue> Ask(const std::vector<std::string>& words);
-  absl::Status Select(int database);
-  absl::Status Explain(const absl::Status& status) const;
-  absl::Status Break(const absl::Status& status);
+  Source(const HostPort& address, const Options& options, RespClient data)
+      : address_(address),
+        options_(options),
+        data_(address, std::move(data), options.keeps_waiting) {}
+  absl::Status Identify();
+  absl::Status Track();
+  absl::Status OpenFeed(bool redirected);
+  // True if the server has run SWAPDB since the last call.
+  absl::StatusOr<bool> HasSwapped();
+  // False if the server lacks the database.
+  absl::StatusOr<bool> Select(int database);
   // `asks`: also for keys of slots that are on their way here.
   absl::Status TakeSome(int database, absl::Span<const std::string> keys, bool asks, Taken* taken);
   // ABORTED with the text of an error reply.
   absl::StatusOr<KeyState> ReadPlainly(int database, const std::string& key, bool asks);
-  absl::Status AddNews(node::ReplyValue& news, std::vector<std::string>* keys) const;
+  const char* ttl_command() const { return reads_deadlines_ ? "PEXPIRETIME" : "PTTL"; }
+  // `ttl` is the reply to ttl_command().
+  KeyState StateOf(int database, const std::string& key, std::string payload, int64_t ttl) const;
 
   const HostPort address_;
-  const std::optional<int> only_;
-  RespClient data_;
-  RespClient news_;
-  int database_ = 0;  // That data_ is in.
-  size_t take_max_ = 64;
+  const Options options_;
+  PatientClient data_;
+  std::optional<ChangeFeed> feed_;
+  std::string run_id_;
+  std::optional<absl::Duration> clock_ahead_;
+  bool reads_deadlines_ = false;
+  int database_ = 0;    // That data_ is in.
   uint64_t swaps_ = 0;  // The server's count of SWAPDB, when last asked.
-  bool broken_ = false;
+  absl::Time caught_up_at_ = absl::InfinitePast();
 };
 
 }  // namespace slotmesh::admin

@@ -58,9 +58,11 @@ absl::StatusOr<SourceMap::Word> SourceMap::Ask(const HostPort& server) const {
 absl::Status SourceMap::Refresh() {
   std::vector<HostPort> known = {seed_};
   for (const auto& [name, shard] : shards_) known.push_back(shard.server);
+  known.insert(known.end(), replicas_.begin(), replicas_.end());
   absl::StatusOr<Word> first = absl::UnavailableError("");
   for (size_t i = 0; i < known.size() && !first.ok(); ++i) first = Ask(known[i]);
   if (!first.ok()) return first.status();
+  if (!first->routes.replicas.empty()) replicas_ = first->routes.replicas;
   std::map<std::string, Word> words;
   std::map<std::string, HostPort> servers;
   std::vector<HostPort> unasked = first->routes.primaries;

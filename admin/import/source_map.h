@@ -44,6 +44,7 @@ class SourceMap {
   const HostPort seed_;
   const OpenConnection open_;
   std::map<std::string, Shard> shards_;
+  std::vector<HostPort> replicas_;  // They are asked if no primary answers.
 };
 
 }  // namespace slotmesh::admin

@@ -46,12 +46,6 @@ std::map<std::string, std::string> AskConfig(RespClient& client,
   return ConfigPairs(reply.value_or(node::ReplyValue()));
 }
 
-// Only a single port knows SENTINEL. A user without the right to it gets NOPERM there.
-bool IsSinglePort(RespClient& client) {
-  const auto reply = client.Ask({"SENTINEL", "HELP"});
-  return reply.ok() && (!reply->is_error() || reply->text.starts_with("NOPERM"));
-}
-
 absl::Status SinglePortError(const HostPort& node, RespClient& client) {
   std::string message =
       absl::StrCat(ToText(node), " is the single port of a cluster: name a member's ordinary port");
@@ -137,6 +131,12 @@ std::optional<HostPort> StandaloneNodeIn(const absl::Status& error) {
   const auto address =
       ParseHostPort(std::string(error.GetPayload(kStandalonePayload).value_or(absl::Cord())));
   return address.ok() ? std::optional(*address) : std::nullopt;
+}
+
+// Only a single port knows SENTINEL. A user without the right to it gets NOPERM there.
+bool IsSinglePort(RespClient& client) {
+  const auto reply = client.Ask({"SENTINEL", "HELP"});
+  return reply.ok() && (!reply->is_error() || reply->text.starts_with("NOPERM"));
 }
 
 bool IsSinglePortError(const absl::Status& error) {

@@ -76,6 +76,8 @@ absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& 
 
 // The node that has caused this error of Locate() by not being in cluster mode.
 std::optional<HostPort> StandaloneNodeIn(const absl::Status& error);
+// REQUIRES: `client` leads to a slotmesh node.
+bool IsSinglePort(RespClient& client);
 // True if a single port has caused this error of Locate().
 bool IsSinglePortError(const absl::Status& error);
 

@@ -58,7 +58,8 @@ class RespClient {
 
   int fd_;
   std::unique_ptr<node::TlsSession> tls_;
-  node::ReplyReader reader_{{.elements = 1 << 20}};
+  // A DUMP payload is as large as its value. An announced length reserves no memory.
+  node::ReplyReader reader_{{.bulk_bytes = size_t{1} << 40, .elements = 1 << 20}};
   bool silent_ = true;  // Nothing has been read from the socket yet.
 };
 

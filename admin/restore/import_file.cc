@@ -3,6 +3,7 @@
 #include <set>
 
 #include "absl/time/time.h"
+#include "admin/import/evictions.h"
 #include "admin/import/library_copy.h"
 #include "admin/restore/key_batches.h"
 #include "admin/restore/rdb_source.h"
@@ -34,6 +35,10 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   absl::Status done = writer.CheckRoom(databases, replace);
   if (done.ok()) done = LibraryCopy(cluster, replace).Sync(notes->libraries);
   if (!done.ok()) return done;
+  const absl::StatusOr<CopySide> destination = CopySide::Open(cluster.member, cluster.open);
+  if (!destination.ok()) return destination.status();
+  EvictionWatch evictions;
+  evictions.Poll(*destination, databases);
   KeyBatches batches(writer, WriteAction::kReplace, counts.copied, go_on);
   const auto copy = [&](int database, const node::Entry& entry) {
     return entry.IsExpired(now_ms) ? absl::OkStatus() : batches.Add(database, entry);
@@ -41,6 +46,7 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   done = file->Read(copy).status();
   if (done.ok()) done = batches.Flush();
   if (!done.ok()) return done;
+  counts.evicted = evictions.Poll(*destination, databases);
   return counts;
 }
 

@@ -19,6 +19,7 @@ namespace slotmesh::admin {
 struct ImportedFile {
   uint64_t copied = 0;
   uint64_t expired = 0;  // Keys that were left out.
+  uint64_t evicted = 0;  // By the destination.
 };
 
 // Calls `go_on` after each batch, and returns CANCELLED if that is false. Other errors name the

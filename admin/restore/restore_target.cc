@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "admin/view/info_fields.h"
+#include "admin/import/evictions.h"
 #include "slots/database_text.h"
 
 namespace slotmesh::admin {
@@ -26,14 +26,8 @@ bool RestoreTarget::HasDatabase(const slots::DatabaseName& name) const {
 }
 
 std::map<std::string, uint64_t> RestoreTarget::CountEvictions() {
-  std::map<std::string, uint64_t> evicted;
-  for (const HostPort& primary : writer_.Primaries().value_or(std::vector<HostPort>())) {
-    absl::StatusOr<RespClient> client = env_.cluster.open(primary);
-    const auto info = client.ok() ? client->Ask({"INFO", "stats"}) : client.status();
-    if (info.ok())
-      evicted[ToText(primary)] = InfoNumber(ParseInfoFields(info->text), "evicted_keys");
-  }
-  return evicted;
+  return admin::CountEvictions(writer_.Primaries().value_or(std::vector<HostPort>()),
+                               env_.cluster.open);
 }
 
 absl::StatusOr<RespClient> RestoreTarget::OpenDatabase(const slots::DatabaseName& name) {

@@ -52,13 +52,6 @@ struct BackupArguments {
   bool yes = false;
 };
 
-absl::StatusOr<uint64_t> ParseRateLimit(const std::string& text) {
-  const std::optional<uint64_t> bytes = text.empty() ? 0 : node::ParseMemory(text);
-  if (bytes.has_value()) return *bytes;
-  return absl::InvalidArgumentError(
-      absl::StrCat("not a size: ", text, " (for example 50mb, which means bytes per second)"));
-}
-
 // The member and the way to client ports, for an ordinary port or a standalone node.
 absl::StatusOr<std::pair<HostPort, OpenConnection>> SourceOfBackup(const Invocation& cli) {
   ConnectOptions options = cli.connect;

@@ -1,0 +1,33 @@
+// Decides what an import may do to the data that its destination already has. Blocks, and writes
+// nothing.
+#ifndef SLOTMESH_ADMIN_IMPORT_IMPORT_PLAN_H_
+#define SLOTMESH_ADMIN_IMPORT_IMPORT_PLAN_H_
+
+#include <cstdint>
+#include <set>
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "admin/import/copy_side.h"
+#include "admin/import/import.h"
+#include "admin/import/shard_copy.h"
+
+namespace slotmesh::admin {
+
+struct ImportPlan {
+  std::set<int> databases;  // Those that are copied from the start.
+  CopyRules rules;
+  bool skips_libraries = false;
+  bool mirrors_libraries = false;
+  // What a mirror deletes.
+  uint64_t extra_keys = 0;
+  std::set<std::string> extra_libraries;
+};
+
+// FAILED_PRECONDITION if the destination has data that the options do not allow to touch.
+absl::StatusOr<ImportPlan> PlanImport(const ImportOptions& options, const CopySide& source,
+                                      const CopySide& destination);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_IMPORT_IMPORT_PLAN_H_

@@ -1,0 +1,193 @@
+#include "admin/import/key_match.h"
+
+#include <initializer_list>
+#include <optional>
+
+#include "absl/strings/match.h"
+#include "node/codec/dump.h"
+#include "node/codec/rdb_format.h"
+#include "node/codec/rdb_reader.h"
+#include "node/data/hash.h"
+#include "node/types/hash.h"
+#include "node/types/load_value.h"
+#include "node/types/stream.h"
+
+namespace slotmesh::admin {
+namespace {
+
+class ValueHasher final : public node::DigestSink {
+ public:
+  void Ordered(std::string_view part) override { hash_ = node::HashBytes(part, hash_); }
+  void Unordered(std::initializer_list<std::string_view> parts) override {
+    uint64_t element = 0;
+    for (const std::string_view part : parts) element = node::HashBytes(part, element);
+    hash_ += element;
+  }
+  void Numbers(std::initializer_list<uint64_t> numbers) {
+    Ordered({reinterpret_cast<const char*>(numbers.begin()), numbers.size() * sizeof(uint64_t)});
+  }
+  uint64_t hash() const { return hash_; }
+
+ private:
+  uint64_t hash_ = 0;
+};
+
+struct ValueSummary {
+  node::ValueKind kind = node::ValueKind::kString;
+  uint64_t content = 0;  // A digest, or the id of a module's type.
+  uint64_t groups = 0;
+  bool expires_whole = false;  // A hash whose fields are all about to expire.
+};
+
+uint64_t HashOfGroups(const node::Stream& stream) {
+  ValueHasher hasher;
+  hasher.Numbers({stream.last_id().ms, stream.last_id().seq, stream.max_deleted_id().ms,
+                  stream.max_deleted_id().seq, stream.entries_added()});
+  for (const auto& [name, group] : stream.groups()) {
+    hasher.Ordered(name);
+    hasher.Numbers({group->last_id.ms, group->last_id.seq,
+                    static_cast<uint64_t>(group->entries_read), group->consumers().size(),
+                    group->pending().size()});
+    for (const auto& [consumer, unused] : group->consumers()) hasher.Ordered(consumer);
+    for (const auto& [id, pending] : group->pending()) {
+      hasher.Numbers({id.ms, id.seq, pending.deliveries});
+      hasher.Ordered(pending.owner());
+    }
+  }
+  return hasher.hash();
+}
+
+ValueSummary SummariseObject(const node::Object& object, int64_t horizon_ms) {
+  ValueSummary summary{.kind = object.type->kind()};
+  ValueHasher hasher;
+  if (summary.kind == node::ValueKind::kHash) {
+    summary.expires_whole = true;
+    static_cast<const node::Hash&>(object).ForEach(
+        {.now = horizon_ms}, [&](const node::Hash::Pair& pair) {
+          summary.expires_whole = false;
+          hasher.Unordered({pair.field,
+                            pair.value,
+                            {reinterpret_cast<const char*>(&pair.expiry), sizeof(pair.expiry)}});
+        });
+  } else {
+    object.type->Digest(object, hasher);
+  }
+  summary.content = hasher.hash();
+  if (summary.kind == node::ValueKind::kStream) {
+    summary.groups = HashOfGroups(static_cast<const node::Stream&>(object));
+  }
+  return summary;
+}
+
+// Leaves out the hash fields that expire before `horizon_ms`. Absent for a malformed payload.
+std::optional<ValueSummary> SummarisePayload(std::string_view payload, int64_t horizon_ms) {
+  constexpr int kModuleVersionBits = 10;  // The low bits of a module type's id.
+  const absl::StatusOr<node::DumpedValue> value = node::OpenDump(payload, /*any_version=*/true);
+  if (!value.ok()) return std::nullopt;
+  if (value->type == node::RdbType::kString) {
+    const absl::StatusOr<std::string> text = node::LoadString(*value);
+    if (!text.ok()) return std::nullopt;
+    return ValueSummary{.content = node::HashBytes(*text, 0)};
+  }
+  node::RdbReader reader(value->body);
+  const absl::StatusOr<node::Object*> object =
+      node::LoadValue(value->type, reader, {.sanitize = true});
+  if (object.ok()) {
+    const ValueSummary summary = SummariseObject(**object, horizon_ms);
+    (*object)->type->Free(*object);
+    return summary;
+  }
+  uint64_t id = 0;
+  if (value->type != node::RdbType::kModule2 || !node::RdbReader(value->body).Length(&id))
+    return std::nullopt;
+  return ValueSummary{.kind = node::ValueKind::kModule, .content = id >> kModuleVersionBits};
+}
+
+std::string_view WithoutDumpFooter(std::string_view payload) {
+  if (payload.size() > node::kDumpFooterSize) payload.remove_suffix(node::kDumpFooterSize);
+  return payload;
+}
+
+KeyMatch MatchValues(std::string_view source, std::string_view destination, int64_t horizon_ms) {
+  if (WithoutDumpFooter(source) == WithoutDumpFooter(destination)) return KeyMatch::kEqual;
+  const std::optional<ValueSummary> wanted = SummarisePayload(source, horizon_ms);
+  const std::optional<ValueSummary> held = SummarisePayload(destination, horizon_ms);
+  if (!wanted.has_value() || !held.has_value()) return KeyMatch::kOtherValue;
+  if (wanted->kind != held->kind) return KeyMatch::kOtherType;
+  if (wanted->kind == node::ValueKind::kModule) {
+    return wanted->content == held->content ? KeyMatch::kSameType : KeyMatch::kOtherType;
+  }
+  if (wanted->content != held->content) return KeyMatch::kOtherValue;
+  return wanted->groups == held->groups ? KeyMatch::kEqual : KeyMatch::kOtherGroups;
+}
+
+// Between clocks that disagree, a copy keeps the remaining time instead of the deadline.
+bool HaveSameDeadline(const KeyReading& a, const KeyReading& b) {
+  if (a.deadline_ms == 0 || b.deadline_ms == 0) return a.deadline_ms == b.deadline_ms;
+  const int64_t distance = a.deadline_ms - b.deadline_ms;
+  const auto is_near = [distance](int64_t skew) {
+    return distance >= skew - kDeadlineSlackMillis && distance <= skew + kDeadlineSlackMillis;
+  };
+  return is_near(0) || is_near(a.clock_ahead_ms - b.clock_ahead_ms);
+}
+
+int64_t ExpiryHorizon(const KeyReading& key, int64_t now_ms) {
+  return now_ms + key.clock_ahead_ms + kDeadlineSlackMillis;
+}
+
+bool IsGoneSoon(const KeyReading& key, int64_t now_ms) {
+  const int64_t horizon_ms = ExpiryHorizon(key, now_ms);
+  if (key.payload.empty() || (key.deadline_ms != 0 && key.deadline_ms <= horizon_ms)) return true;
+  return SummarisePayload(key.payload, horizon_ms).value_or(ValueSummary()).expires_whole;
+}
+
+}  // namespace
+
+const char* KeyMatchName(KeyMatch match) {
+  switch (match) {
+    case KeyMatch::kEqual:
+    case KeyMatch::kSameType:
+      break;
+    case KeyMatch::kMissing:
+      return "missing";
+    case KeyMatch::kExtra:
+      return "extra";
+    case KeyMatch::kOtherType:
+      return "type";
+    case KeyMatch::kOtherValue:
+      return "value";
+    case KeyMatch::kOtherDeadline:
+      return "deadline";
+    case KeyMatch::kOtherGroups:
+      return "groups";
+  }
+  return "equal";
+}
+
+KeyMatch MatchKey(const KeyReading& source, const KeyReading& destination, int64_t now_ms) {
+  if (destination.payload.empty())
+    return IsGoneSoon(source, now_ms) ? KeyMatch::kEqual : KeyMatch::kMissing;
+  if (source.payload.empty())
+    return IsGoneSoon(destination, now_ms) ? KeyMatch::kEqual : KeyMatch::kExtra;
+  const KeyMatch match =
+      MatchValues(source.payload, destination.payload, ExpiryHorizon(source, now_ms));
+  if (match == KeyMatch::kOtherType || match == KeyMatch::kOtherValue) return match;
+  return HaveSameDeadline(source, destination) ? match : KeyMatch::kOtherDeadline;
+}
+
+// Only the forms of streams have a stream id, the letter i, in their shape.
+bool IsStreamPayload(std::string_view payload) {
+  if (payload.empty()) return false;
+  const char* const shape = node::RdbFormOf(static_cast<node::RdbType>(payload.front())).shape;
+  return shape != nullptr && absl::StrContains(shape, 'i');
+}
+
+bool HasUnknownForm(std::string_view payload) {
+  // All servers agree on the lower forms, so most payloads need no checksum here.
+  if (payload.empty() || static_cast<node::RdbType>(payload.front()) < node::RdbType::kHash2)
+    return false;
+  const absl::StatusOr<node::DumpedValue> value = node::OpenDump(payload, /*any_version=*/true);
+  return value.ok() && value->type == node::kRdbUnknownType;
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,69 @@
+// Suspects holds the names of the keys that a running copy has not proved equal, and decides when
+// to compare them.
+//
+// A key is due once the copy has caught up with its last change. So a difference that remains is no
+// lag, and a key that changes all the time is read only at the end. Pure and thread-compatible.
+// Holds at most one entry for each name.
+#ifndef SLOTMESH_ADMIN_IMPORT_SUSPECTS_H_
+#define SLOTMESH_ADMIN_IMPORT_SUSPECTS_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "absl/container/flat_hash_set.h"
+#include "absl/time/time.h"
+#include "admin/import/differences.h"
+
+namespace slotmesh::admin {
+
+// The destination has every change that the source made before these times.
+struct CopiedUntil {
+  absl::Time small_keys = absl::InfinitePast();
+  absl::Time large_keys = absl::InfinitePast();
+};
+
+class Suspects {
+ public:
+  struct Summary {
+    size_t all = 0;
+    size_t undecided = 0;  // They have differed, but the copy may only have been behind.
+    size_t differing = 0;
+    std::string example;  // One of those that differ.
+  };
+
+  void OnSourceChange(const std::string& name, absl::Time now);
+  void OnDestinationChange(const std::string& name, absl::Time now);
+  // `was_due`: the last TakeDue() has returned the name. An equal key needs a call only if it is
+  // large or a stream. Report the changes up to the comparison before calling Summarise().
+  void OnCompared(const ComparedKey& key, bool was_due, absl::Time now);
+
+  // The caller compares the returned keys in all databases. They count as equal unless it reports
+  // otherwise.
+  std::vector<std::string> TakeDue(const CopiedUntil& copied);
+  std::vector<std::string> TakeAll();
+  // Call when the copy has ended. All streams become suspects, and their groups count from now on.
+  void OnCopyEnded(absl::Time now);
+
+  // Linear in the number of suspects.
+  Summary Summarise() const;
+
+ private:
+  enum class State : uint8_t { kChanged, kUndecided, kDiffers };
+  struct Suspect {
+    absl::Time since;
+    State state = State::kChanged;
+  };
+
+  absl::flat_hash_map<std::string, Suspect> suspects_;
+  absl::flat_hash_set<std::string> large_;
+  absl::flat_hash_set<std::string> due_as_large_;  // In the last TakeDue().
+  absl::flat_hash_set<std::string> streams_;
+  bool copy_ended_ = false;
+};
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_IMPORT_SUSPECTS_H_
