@@ -295,6 +295,7 @@ class JsonTest(CliTest):
         self.succeeds("import", old.address, "--once", "--yes")
         new = self.start(Node(self.settings, self.folder, cluster=False))
         self.succeeds("export", new.address, "--once", "--node", old.address)
+        self.assertTrue(self.succeeds("compare", new.address, "--node", old.address)["equal"])
         old.stop()
         self.succeeds("restore", f"{old.folder}/dump.rdb", "--replace")
         self.assertTrue(self.succeeds("check-rdb", f"{old.folder}/dump.rdb")["ok"])

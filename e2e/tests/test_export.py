@@ -128,7 +128,7 @@ class ExportTest(ExportCase):
             connection.pipeline([("SELECT", 7), ("SET", "own", 7)])
         code, says = attempt(*self.words(target.address, "--once"))
         self.assertEqual(code, 1, says)
-        self.assertIn("the target has 2 keys already", says)
+        self.assertIn("the destination has 2 keys already", says)
         tool = self.follow(target, "--replace")
         self.call(3, "SET", "own", 3)
         self.await_strings(target, {1: {b"key": b"1", b"own": b"1"},
@@ -159,12 +159,10 @@ class ExportTest(ExportCase):
         target = self.start_target()
         small = self.start_target(options={"databases": 2})
         other = self.cluster.nodes[1]
-        ordinary = [self.settings.cli_binary, "export", target.address, "--node", other.address]
         for words, cause in (
             (self.words(target.address), '"odd one": it cannot load a value of the type array'),
-            (self.words(small.address), "the target has no database 2"),
+            (self.words(small.address), "the destination has no database 2"),
             (self.words(f"{other.host}:{other.single_port}", "--replace"), "the same cluster"),
-            (ordinary, "is not a single port"),
         ):
             with self.subTest(cause):
                 code, says = attempt(*words, "--once")

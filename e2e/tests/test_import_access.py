@@ -12,6 +12,8 @@ EXIT_UNREACHABLE = 3
 EXIT_NOT_LET_IN = 4
 ROLES = {"import": "source", "export": "target"}
 # As in docs/migrating.md.
+SOURCE_RIGHTS = "~* +@read +@connection +info +cluster|slots +cluster|nodes +function|list"
+# Earlier manuals gave these.
 EXPORT_RIGHTS = "~* +@read +info +select +client|tracking +client|setname +cluster|slots " \
                 "+function|list"
 IMPORT_RIGHTS = "~* &* +@read +@connection +info +role +subscribe +cluster|slots +cluster|nodes " \
@@ -38,6 +40,7 @@ class CopyAccessTest(SinglePortTest):
                             "--node", node or self.single_port, *options)
         self.assertEqual(got, code, says)
         self.assertIn(advice, says)
+        self.assertNotIn("Warning", says)
 
     def test_a_missing_or_wrong_password(self):
         other = self.started(PasswordNode(self.redis, self.own_folder, cluster=False))
@@ -81,14 +84,35 @@ class CopyAccessTest(SinglePortTest):
         self.expect(0, "", "export", other, *login)
         self.assertIn("db3", other.info("keyspace"))
 
+    def test_the_documented_rights_prove_a_move_and_the_way_back_over_tls(self):
+        files = Certificates(self.path("tls"))
+        other = self.started(TlsNode(files, self.redis, self.own_folder,
+                                     {"tls-auth-clients": "no"}, cluster=False))
+        for call in (other.call, self.node.call_single):
+            call("ACL", "SETUSER", "reader", "on", ">word", *SOURCE_RIGHTS.split())
+        reader = ("--user", "reader", "--password", "word")
+        source = ("--source-user", "reader", "--source-password", "word", "--source-tls",
+                  "--source-tls-ca", files.ca)
+        proof = ("--mirror", "--verify")
+        for port in (self.single_port, self.node.address):
+            other.call("MSET", "a", 1, "b", 2)
+            self.expect(0, "Verified", "import", other, *proof, *source, node=port)
+            other.call("FLUSHALL")
+            self.expect(0, "Verified", "export", other, *proof, *reader, "--target-tls",
+                        "--target-tls-ca", files.ca, node=port)
+            self.assertEqual(other.call("MGET", "a", "b"), [b"1", b"2"])
+            code, says = attempt(self.settings.cli_binary, "compare", other.address, *source,
+                                 *reader, "--node", port)
+            self.assertEqual(code, 0, says)
+
     def test_a_missing_right_of_the_source_fails_the_import_and_deletes_nothing(self):
         other = self.started(Node(self.redis, self.own_folder, cluster=False))
         other.call("SET", "key", "new")
         self.node.call_single("SET", "key", "old")
         options = ("--replace", "--source-user", "in", "--source-password", "word")
-        for denied in ("-pttl", "-dump", "-scan", "-client|id"):
+        for denied in ("-pttl -pexpiretime", "-dump", "-scan"):
             other.call("ACL", "SETUSER", "in", "reset", "on", ">word", *IMPORT_RIGHTS.split(),
-                       denied)
+                       *denied.split())
             self.expect(EXIT_NOT_LET_IN, "ACL SETUSER", "import", other, *options)
             self.assertEqual(self.node.call_single("GET", "key"), b"old", denied)
         other.call("ACL", "SETUSER", "in", *IMPORT_RIGHTS.split()[2:])

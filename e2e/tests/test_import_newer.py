@@ -1,14 +1,10 @@
 """slotmesh import from a server whose DUMP payloads are newer than any that slotmesh knows."""
 
-import contextlib
 import dataclasses
 import os
-import socket
-import socketserver
-import threading
 
 from harness.node import Node
-from harness.resp import encode, parse_available
+from harness.rewriting_proxy import RewritingProxy
 from harness.settings import REDIS_PACKAGE, conda_folder
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
@@ -23,35 +19,6 @@ local form = ARGV[1] == '' and payload:sub(1, 1) or ARGV[1]
 return form .. payload:sub(2, -11) .. '\16' .. string.rep('\0', 9)
 """
 UNKNOWN_FORM = b"\x63"
-
-
-class NewerServer(socketserver.ThreadingTCPServer):
-    """A proxy before `node` that makes its payloads look newer."""
-
-    daemon_threads = True
-
-    def __init__(self, node: Node, form: bytes) -> None:
-        super().__init__(("127.0.0.1", 0), socketserver.BaseRequestHandler)
-        self._node = node
-        self._form = form
-        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
-
-    def finish_request(self, request: socket.socket, client_address: object) -> None:
-        with socket.create_connection((self._node.host, self._node.port)) as server:
-            threading.Thread(target=self._pass_replies, args=(server, request), daemon=True).start()
-            rest = b""
-            while received := request.recv(1 << 16):
-                commands, rest = parse_available(rest + received)
-                for words in commands:
-                    dump = ["EVAL", NEWER_DUMP, 1, words[-1], self._form]
-                    server.sendall(encode(dump if words[0] == b"DUMP" else words))
-            server.shutdown(socket.SHUT_RDWR)
-
-    @staticmethod
-    def _pass_replies(server: socket.socket, client: socket.socket) -> None:
-        with contextlib.suppress(OSError):
-            while received := server.recv(1 << 16):
-                client.sendall(received)
 
 
 def values_of(node: Node) -> dict[str, object]:
@@ -109,10 +76,10 @@ class ImportNewerTest(E2eTest):
             connection.pipeline(commands)
 
     def import_once(self, form: bytes) -> tuple[int, str]:
-        proxy = NewerServer(self.source, form)
-        self.addCleanup(proxy.server_close)
-        self.addCleanup(proxy.shutdown)
-        words = ["import", f"127.0.0.1:{proxy.server_address[1]}", "--node", self.target.address]
+        proxy = RewritingProxy(self.source, lambda words: (
+            ["EVAL", NEWER_DUMP, 1, words[-1], form] if words[0] == b"DUMP" else words))
+        self.addCleanup(proxy.close)
+        words = ["import", proxy.address, "--node", self.target.address, "--verify"]
         tool = ToolProcess([self.settings.cli_binary, *words, "--once"],
                            os.path.dirname(self.target.folder))
         tool.start()
