@@ -7,6 +7,7 @@
 
 #include "admin/import/key_names.h"
 #include "admin/import/pacer.h"
+#include "admin/import/partial_key.h"
 #include "node/threads/in_parallel.h"
 #include "slots/hash_slot.h"
 
@@ -19,6 +20,11 @@ KeyComparer::KeyComparer(const CopySide& source, const CopySide& destination, Re
   // With two lanes, the servers and the tool work at the same time.
   while (lanes_.size() < std::clamp<size_t>(parts, 2, kLanesMax))
     lanes_.emplace_back(source, destination, options_.environment);
+}
+
+// A temporary key of a large value is being written, or expires soon.
+bool KeyComparer::IsSpared(int database, const std::string& name) const {
+  return name.starts_with(kPartialKeyPrefix) || options_.is_spared(database, name);
 }
 
 absl::Status KeyComparer::RunJobs(size_t count,
@@ -42,7 +48,7 @@ absl::Status KeyComparer::CompareAll(const Walk& walk, Sink sink) {
     return seen.Add(database, name) && !walk.extras_only;
   };
   const auto at_destination = [&](int database, const std::string& name) {
-    return !options_.is_spared(database, name) && seen.Add(database, name);
+    return !IsSpared(database, name) && seen.Add(database, name);
   };
   absl::Status done = WalkSide(walk, walk.source, &Lane::source, at_source, sink);
   return done.ok() ? WalkSide(walk, walk.destination, &Lane::destination, at_destination, sink)
@@ -110,7 +116,7 @@ absl::Status KeyComparer::CompareOn(Lane& lane, int database, absl::Span<const s
       const size_t size = std::max((*wanted)[i].payload.size(), (*held)[i].payload.size());
       bytes += batch[i].size() + size;
       const KeyMatch match = MatchKey((*wanted)[i], (*held)[i], now_ms);
-      if (match == KeyMatch::kExtra && options_.is_spared(database, batch[i])) continue;
+      if (match == KeyMatch::kExtra && IsSpared(database, batch[i])) continue;
       const bool large = size >= kLargeKeyBytes;
       const bool stream = IsStreamPayload((*wanted)[i].payload);
       if (match != KeyMatch::kEqual || large || stream)

@@ -81,6 +81,7 @@ class KeyComparer {
                         Selector selects, Sink sink);
   absl::Status CompareOn(Lane& lane, int database, absl::Span<const std::string> names, Sink sink);
   absl::Status Report(Sink sink, absl::Span<const ComparedKey> notable, size_t compared);
+  bool IsSpared(int database, const std::string& name) const;
 
   const Options options_;
   ReadRate& rate_;
