@@ -16,14 +16,15 @@ absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
     if (shard.slots.empty()) continue;
     const HostPort node = ToHostPort(shard.primary);
     absl::StatusOr<RespClient> client = open_(node);
-    if (!client.ok()) return client.status();
     const absl::StatusOr<node::ReplyValue> info =
-        client->Ask({"INFO", "persistence", "replication"});
+        client.ok() ? client->Ask({"INFO", "persistence", "replication"}) : client.status();
+    if (!info.ok() && skips_silent_) continue;
+    if (!client.ok()) return client.status();
     if (absl::Status asked = StatusOfReply(node, info); !asked.ok()) return asked;
     InfoFields fields = ParseInfoFields(info->text);
     RecorderInfo& one = recorders.emplace_back(
         RecorderInfo{node, fields["backup_state"], fields["backup_target"], fields["backup_error"],
-                     fields["backup_warning"], fields["backup_base_in_progress"] == "1"});
+                     fields["backup_base_in_progress"] == "1"});
     if (!absl::SimpleAtoi(fields["backup_restorable_age_seconds"], &one.age_seconds))
       one.age_seconds = 0;
     one.is_replica = !layout->clustered && fields["role"] != "master";

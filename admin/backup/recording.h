@@ -26,7 +26,6 @@ struct RecorderInfo {
   std::string phase;
   std::string target;
   std::string error;
-  std::string warning;
   bool takes_base = false;
   uint32_t age_seconds = 0;  // Of the last restorable moment, rounded down.
   bool is_replica = false;
@@ -44,6 +43,8 @@ class Recording {
 
   // Asks the primaries that have slots.
   absl::StatusOr<std::vector<RecorderInfo>> Ask();
+  // While this is set, Ask() leaves out the primaries that do not answer.
+  void set_skips_silent(bool skips) { skips_silent_ = skips; }
   // Sends SERVERBACKUP with this subcommand to each of these nodes. Returns the first error.
   absl::Status Demand(const std::vector<RecorderInfo>& recorders,
                       const std::string& subcommand) const;
@@ -57,6 +58,7 @@ class Recording {
 
   const OpenConnection open_;
   LayoutFinder finder_;
+  bool skips_silent_ = false;
   const std::function<absl::StatusOr<Session>()> connect_;
 };
 

@@ -150,7 +150,8 @@ absl::Status Verifier::Compare(const absl::StatusOr<std::string>& path,
 void Verifier::CheckLog(const backup::ShardLog& log) {
   for (const backup::Base* base : log.Bases()) {
     if (!failure_.ok()) return;
-    const auto& [file, database, state] = base->manifest;
+    const backup::StoredFile& file = base->manifest.file;
+    const backup::ShardState& state = base->manifest.state;
     std::vector<backup::ShardLog::Step> steps;
     const backup::Base* const earlier = log.StepsTo(*base, &steps);
     const absl::StatusOr<std::string> path = earlier == nullptr

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/repository/stored_file.h"
 #include "slots/strings.h"
 
 namespace slotmesh::backup {
@@ -10,26 +11,37 @@ namespace {
 
 constexpr uint64_t kNamesPerRequest = 1000;  // The page size of S3's listings.
 constexpr uint64_t kFullAuditRequestsMin = 6;
-
-// Sorted.
-absl::StatusOr<std::vector<BaseName>> ListBasesUpTo(Repository& repository,
-                                                    const std::string& shard,
-                                                    const Segment& segment) {
-  const auto names = repository.List(ShardFolders(shard).bases);
-  if (!names.ok()) return names.status();
-  std::vector<BaseName> bases;
-  for (const std::string& name : *names) {
-    const std::optional<BaseName> base = BaseName::Parse(name);
-    if (base.has_value() && base->position <= Position{segment.run, segment.end})
-      bases.push_back(*base);
-  }
-  std::ranges::sort(bases);
-  return bases;
-}
+constexpr uint64_t kBytesPerName = 256;
 
 }  // namespace
 
-absl::StatusOr<bool> Auditor::Confirm(Repository& repository, const AuditRequest& request) {
+absl::StatusOr<Audit> AuditFully(Repository& repository, const AuditRequest& request) {
+  absl::StatusOr<ShardObjects> objects = ReadShardOutline(repository, request.shard);
+  if (!objects.ok()) return objects.status();
+  Audit audit{.requests = kFullAuditRequestsMin + objects->names / kNamesPerRequest +
+                          objects->bases.size() + objects->states.size(),
+              .listing_bytes = objects->names * kBytesPerName};
+  const ShardLog log(*std::move(objects));
+  const Segment& last = request.uploaded.back();
+  audit.own = log.Summarize(last.run);
+  const std::optional<ShardLog::Cut> cut = log.Find(last.last_ms);
+  if (const std::optional<RunId> rival = log.RivalOf(last.run)) {
+    audit.rival = log.Summarize(*rival);
+  } else if (cut.has_value() && cut->run == last.run) {
+    audit.base = cut->base->name;
+    audit.base_bytes = cut->base->manifest.file.bytes;
+    audit.restorable_ms = last.last_ms;
+    for (const int64_t ms : log.Breakpoints()) {
+      if (ms <= last.last_ms && !log.Find(ms - 1).has_value()) audit.unbroken_since_ms = ms;
+    }
+  } else {
+    audit.restorable_ms = std::min(log.LastRestorable(), last.first_ms);
+  }
+  return audit;
+}
+
+absl::StatusOr<bool> Auditor::ConfirmLog(Repository& repository,
+                                         const AuditRequest& request) const {
   const ShardFolders folders(request.shard);
   const auto has = [&](const Segment& one) {
     return repository.Has(StrCat(folders.log, "/", one.Name()));
@@ -54,44 +66,45 @@ absl::StatusOr<bool> Auditor::Confirm(Repository& repository, const AuditRequest
   return true;
 }
 
-absl::Status Auditor::RunFull(Repository& repository, const AuditRequest& request) {
-  absl::StatusOr<ShardObjects> objects = ReadShardOutline(repository, request.shard);
-  if (!objects.ok()) return objects.status();
-  names_ = objects->names;
-  const uint64_t requests = kFullAuditRequestsMin + names_ / kNamesPerRequest +
-                            objects->bases.size() + objects->states.size();
-  audits_until_full_ = requests / kRequestsPerAudit;
-  const ShardLog log(*std::move(objects));
+absl::StatusOr<bool> Auditor::ConfirmBase(Repository& repository, const AuditRequest& request) {
+  const std::string folder = ShardFolders(request.shard).bases;
+  const auto names = repository.List(folder);
+  if (!names.ok()) return names.status();
+  if (!audit_.base.has_value() || std::ranges::count(*names, audit_.base->Name()) == 0)
+    return false;
   const Segment& last = request.uploaded.back();
-  audit_ = {.own = log.Summarize(last.run)};
-  const std::optional<ShardLog::Cut> cut = log.Find(last.last_ms);
-  if (const std::optional<RunId> rival = log.RivalOf(last.run)) {
-    audit_.rival = log.Summarize(*rival);
-  } else if (cut.has_value() && cut->run == last.run) {
-    audit_.base = cut->base->name;
-    audit_.base_bytes = cut->base->manifest.file.bytes;
-  } else {
-    audit_.restorable_ms = std::min(log.LastRestorable(), last.first_ms);
+  BaseName newest = *audit_.base;
+  for (const std::string& name : *names) {
+    const BaseName base = BaseName::Parse(name).value_or(BaseName());
+    if (base.position.run == last.run && base.position.offset <= last.end)
+      newest = std::max(newest, base);
   }
-  return absl::OkStatus();
+  if (newest == audit_.base) return true;
+  // While the later base is unusable, the earlier one still serves.
+  const auto manifest = ReadRecord<BaseManifest>(repository, StrCat(folder, "/", newest.Name()));
+  if (IsFaultOfObject(manifest.status())) return true;
+  absl::StatusOr<bool> begins =
+      manifest.ok() ? repository.Has(PieceName(manifest->file, 0)) : manifest.status();
+  if (!begins.ok()) return begins;
+  if (!*begins) return true;
+  audit_.base = newest;
+  audit_.base_bytes = manifest->file.bytes;
+  return true;
 }
 
 absl::StatusOr<Audit> Auditor::Run(Repository& repository, const AuditRequest& request) {
-  const Segment& last = request.uploaded.back();
-  absl::StatusOr<std::vector<BaseName>> bases = ListBasesUpTo(repository, request.shard, last);
-  if (!bases.ok()) return bases.status();
-  const bool may_hold =
-      !request.full && audits_until_full_ > 0 && audit_.base.has_value() && *bases == bases_;
-  const absl::StatusOr<bool> holds = may_hold ? Confirm(repository, request) : false;
+  absl::StatusOr<bool> holds =
+      audit_.base.has_value() && !request.full ? ConfirmLog(repository, request) : false;
+  if (holds.value_or(false)) holds = ConfirmBase(repository, request);
   if (!holds.ok()) return holds.status();
   if (*holds) {
-    --audits_until_full_;
-  } else if (absl::Status listed = RunFull(repository, request); !listed.ok()) {
-    return listed;
+    audit_.restorable_ms = request.uploaded.back().last_ms;
+  } else {
+    absl::StatusOr<Audit> full = AuditFully(repository, request);
+    if (!full.ok()) return full;
+    audit_ = *full;
   }
-  bases_ = *std::move(bases);
-  segment_ = last;
-  if (audit_.base.has_value()) audit_.restorable_ms = last.last_ms;
+  segment_ = request.uploaded.back();
   return audit_;
 }
 

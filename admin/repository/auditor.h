@@ -1,9 +1,8 @@
 // Tells a recording primary whether the repository can restore what it has uploaded (SAFETY 49).
 //
-// A *full* audit lists the shard and asks its ShardLog. The others only confirm the last result:
-// the new segments exist, and no base or greater run has come or gone. Unless something changes,
-// the full audits average kRequestsPerAudit requests, however long the log is. An audit does not
-// read segments or pieces, so it misses flipped bits. Calls block. Thread-compatible.
+// A *full* audit lists the shard and asks its ShardLog. Later audits only confirm that result with
+// a few requests: the base and the new segments exist, and no greater run has appeared. No audit
+// reads segments or pieces, so it misses flipped bits. Calls block.
 #ifndef SLOTMESH_ADMIN_REPOSITORY_AUDITOR_H_
 #define SLOTMESH_ADMIN_REPOSITORY_AUDITOR_H_
 
@@ -31,30 +30,29 @@ struct Audit {
   std::optional<BaseName> base;
   uint64_t base_bytes = 0;
   int64_t restorable_ms = 0;  // The primary's last restorable moment. 0: it has none.
+  // These are from the last full audit.
+  int64_t unbroken_since_ms = 0;  // With `base`, all moments from this one on were restorable.
+  uint64_t requests = 0;
+  uint64_t listing_bytes = 0;  // An estimate of its memory.
 };
 
+absl::StatusOr<Audit> AuditFully(Repository& repository, const AuditRequest& request);
+
+// Audits fully only if it cannot confirm its last result. Thread-compatible.
 class Auditor {
  public:
-  static constexpr uint64_t kRequestsPerAudit = 4;
-
   absl::StatusOr<Audit> Run(Repository& repository, const AuditRequest& request);
 
-  // An estimate of the memory that listing the shard takes.
-  uint64_t listing_bytes() const { return names_ * kBytesPerName; }
+  uint64_t listing_bytes() const { return audit_.listing_bytes; }
 
  private:
-  static constexpr uint64_t kBytesPerName = 256;
+  // Each returns true if its part of the last result still holds.
+  absl::StatusOr<bool> ConfirmLog(Repository& repository, const AuditRequest& request) const;
+  // It takes over a later base of the run.
+  absl::StatusOr<bool> ConfirmBase(Repository& repository, const AuditRequest& request);
 
-  // True if the last audit's result holds for the new segments too.
-  absl::StatusOr<bool> Confirm(Repository& repository, const AuditRequest& request);
-  absl::Status RunFull(Repository& repository, const AuditRequest& request);
-
-  // The last audit's result, its last segment, and the bases up to that segment.
   Audit audit_;
-  Segment segment_;
-  std::vector<BaseName> bases_;
-  uint64_t audits_until_full_ = 0;
-  uint64_t names_ = 0;
+  Segment segment_;  // The last one of that audit.
 };
 
 }  // namespace slotmesh::backup

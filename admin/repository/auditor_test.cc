@@ -27,17 +27,18 @@ TEST(AuditorTest, Safety49ALongLogCostsFewRequestsAndItsLostSegmentIsFound) {
   const Segment first = upload().uploaded[0];
   while (last.end < 30'000) upload();
   Auditor auditor;
-  constexpr uint64_t kAudits = 30;
   store.requests = 0;
-  for (uint64_t i = 0; i < kAudits; ++i) {
-    const Audit audit = auditor.Run(repository, upload()).value();
-    ASSERT_EQ(audit.restorable_ms, last.last_ms);
-  }
-  EXPECT_LE(store.requests, kAudits * 2 * Auditor::kRequestsPerAudit);
-  ASSERT_TRUE(auditor.Run(repository, upload())->base.has_value());
+  const uint64_t stated = auditor.Run(repository, upload())->requests;
+  EXPECT_EQ(store.requests, stated);
+  const Audit confirmed = auditor.Run(repository, upload()).value();
+  EXPECT_EQ(confirmed.restorable_ms, last.last_ms);
+  EXPECT_EQ(store.requests, stated + 4);
+
   store.objects.erase(name_of(first));
-  for (int audits = 0; auditor.Run(repository, upload())->base.has_value(); ++audits)
-    ASSERT_LT(audits, 10);
+  EXPECT_FALSE(AuditFully(repository, {kStandaloneShard, {last}})->base.has_value());
+  store.objects[name_of(first)];
+  store.objects.erase(name_of(last));
+  EXPECT_FALSE(auditor.Run(repository, upload())->base.has_value());
 }
 
 }  // namespace

@@ -82,6 +82,7 @@ template <typename Visit>
 void Fields(Visit& visit, BaseManifest& x) {
   visit("file", x.file);
   visit("database", x.database);
+  visit("keep_ms", x.keep_ms, /*may_lack=*/true);
   visit("state", x.state);
 }
 

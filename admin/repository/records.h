@@ -67,6 +67,7 @@ struct BaseManifest {
   StoredFile file;
   int database = 0;  // The one that the stream has selected at the base's position.
   ShardState state;
+  int64_t keep_ms = 0;  // The node's backup-keep. Format 1 does not name it.
 };
 
 struct RequiredModule {

@@ -61,20 +61,32 @@ absl::Status AddExpiredOfCluster(Repository& repository, const std::vector<std::
   return absl::OkStatus();
 }
 
+int64_t LongestRecentKeep(const ShardLog& log) {
+  constexpr int64_t kDayMillis = 86'400'000;
+  const int64_t since_ms = log.MomentBefore(kDayMillis).value_or(0);
+  const std::optional<ShardLog::Cut> cut = log.Find(since_ms);
+  int64_t keep_ms = cut.has_value() ? cut->base->manifest.keep_ms : 0;
+  for (const Base* const base : log.Bases()) {
+    if (base->name.ms >= since_ms) keep_ms = std::max(keep_ms, base->manifest.keep_ms);
+  }
+  return keep_ms;
+}
+
 }  // namespace
 
-absl::StatusOr<std::vector<std::string>> FindExpired(Repository& repository,
-                                                     const Retention& retention) {
+absl::StatusOr<Expired> FindExpired(Repository& repository, const Retention& retention) {
   const absl::StatusOr<ShardLog> log = ReadOutline(repository, retention.shard);
   if (!log.ok()) return log.status();
   std::vector<std::string> expired;
-  const std::optional<int64_t> horizon_ms = log->MomentBefore(retention.keep_ms);
-  if (!horizon_ms.has_value()) return expired;
+  const std::optional<int64_t> horizon_ms =
+      log->MomentBefore(retention.keep_ms + retention.margin_ms);
+  if (!horizon_ms.has_value()) return Expired();
   absl::Status added = AddExpiredOfShard(repository, *log, *horizon_ms, &expired);
   if (added.ok() && !retention.all_shards.empty())
     added = AddExpiredOfCluster(repository, retention.all_shards, *horizon_ms, &expired);
   if (!added.ok()) return added;
-  return expired;
+  const int64_t earlier_ms = retention.confirmed || expired.empty() ? 0 : LongestRecentKeep(*log);
+  return earlier_ms > retention.keep_ms ? Expired{{}, earlier_ms} : Expired{std::move(expired)};
 }
 
 }  // namespace slotmesh::backup

@@ -17,13 +17,20 @@ namespace slotmesh::backup {
 struct Retention {
   std::string shard;
   int64_t keep_ms = 0;
+  int64_t margin_ms = 0;
+  // An operator has chosen `keep_ms`. Otherwise it may be the default of a promoted replica or of a
+  // copy, so a longer retention of the last day's bases holds up the pruning.
+  bool confirmed = false;
   // If not empty, the records of users and settings expire too, and so do all other shards.
   std::vector<std::string> all_shards = {};
 };
 
-// Returns the names in the order in which they can be deleted.
-absl::StatusOr<std::vector<std::string>> FindExpired(Repository& repository,
-                                                     const Retention& retention);
+struct Expired {
+  std::vector<std::string> names;  // In the order in which they can be deleted.
+  int64_t held_keep_ms = 0;        // If not 0, `names` is empty because of this longer retention.
+};
+
+absl::StatusOr<Expired> FindExpired(Repository& repository, const Retention& retention);
 
 }  // namespace slotmesh::backup
 

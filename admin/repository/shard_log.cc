@@ -308,16 +308,25 @@ std::vector<ShardLog::Discarded> ShardLog::DiscardedWrites() const {
   return tails;
 }
 
+std::optional<ShardLog::Hole> ShardLog::HoleBefore(const Run& run) const {
+  if (run.states.empty() || run.discarded) return std::nullopt;
+  const ShardState& state = run.states.front().state;
+  const std::optional<Position> end = state.fork.has_value() ? state.fork : state.resumed;
+  const std::optional<size_t> earlier = end.has_value() ? IndexOf(end->run) : std::nullopt;
+  if (!end.has_value() || !earlier.has_value()) return std::nullopt;
+  const Hole hole{runs_[*earlier].segments.back(), run.segments.front()};
+  // Pruning also removes the start of a run, but only up to a base.
+  const bool lacks_start =
+      hole.after.first_ms > run.id.start_ms &&
+      (run.bases.empty() || run.bases[0].name.position.offset > hole.after.end) &&
+      hole.before.last_ms <= hole.after.first_ms;
+  return hole.before.end < end->offset || lacks_start ? std::optional(hole) : std::nullopt;
+}
+
 std::vector<ShardLog::Hole> ShardLog::Holes() const {
   std::vector<Hole> holes;
   for (const Run& run : runs_) {
-    const std::optional<Position> end =
-        run.states.empty() ? std::nullopt : run.states.front().state.resumed;
-    const std::optional<size_t> earlier = end.has_value() ? IndexOf(end->run) : std::nullopt;
-    if (end.has_value() && earlier.has_value() && !run.discarded) {
-      const Segment& last = runs_[*earlier].segments.back();
-      if (last.end < end->offset) holes.push_back({last, run.segments.front()});
-    }
+    if (const std::optional<Hole> hole = HoleBefore(run)) holes.push_back(*hole);
     for (size_t i = 1; i < run.segments.size(); ++i) {
       const Segment& before = run.segments[i - 1];
       const bool needed = !run.discarded && before.end < run.limit;

@@ -45,7 +45,7 @@ class ShardLog {
     int64_t to_ms = 0;
     uint64_t bytes = 0;
   };
-  // Two segments between which bytes are missing, within a run or before a restart.
+  // Two segments between which bytes are missing, in one run or at the start of the next.
   struct Hole {
     Segment before;
     Segment after;
@@ -130,6 +130,7 @@ class ShardLog {
   // True if the shard took no write between the end of `earlier` and the start of `later`.
   static bool Adjoins(const Run& earlier, const Run& later);
   const Tenure* TenureAt(int64_t ms) const;
+  std::optional<Hole> HoleBefore(const Run& run) const;
   uint64_t LimitOf(const Run& run) const { return with_discarded_ ? UINT64_MAX : run.limit; }
   // The latest place that is known to be at or before the last mark up to `ms`.
   std::optional<Place> Locate(int64_t ms) const;

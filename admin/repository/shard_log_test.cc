@@ -71,6 +71,16 @@ TEST_F(ShardLogTest, ARestartLeavesAGapOnlyIfTheEarlierLogLacksItsEnd) {
   EXPECT_EQ(ShardLog(objects_).Holes().size(), 1U);
 }
 
+TEST_F(ShardLogTest, ALostSegmentOnEitherSideOfAForkIsAHole) {
+  Record({0, 1, 110'000}, 10, {.fork = Record(kFirst, 10)});
+  EXPECT_TRUE(ShardLog(objects_).Holes().empty());
+  for (const int lost : {9, 10}) {
+    ShardObjects damaged = objects_;
+    damaged.segments.erase(damaged.segments.begin() + lost);
+    EXPECT_EQ(ShardLog(damaged).Holes().size(), 1U) << lost;
+  }
+}
+
 TEST_F(ShardLogTest, Safety51AnOutrankedRunThatStillRecordsIsNeeded) {
   Record(kFirst, 60);
   Record({0, 9, 110'000}, 10);

@@ -1,5 +1,6 @@
 """A backup that cannot restore what it should says so, and loses nothing without a word."""
 
+import contextlib
 import os
 import shutil
 import time
@@ -7,6 +8,7 @@ from pathlib import Path
 
 from harness.backups import QUICK, BackupTest, moment_text, seconds_of
 from harness.disks import FaultyDisk
+from harness.resp import RespError
 from harness.shifted_clock import ShiftedClock
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
@@ -44,6 +46,28 @@ class BackupHealthTest(BackupTest):
         self.assertEqual(len(self.objects("shards/standalone/bases")), bases + 1)
         self.assertNotIn("backup-behind", self.tool("check"))
         self.json("backup", "base", node=alone, code=1)
+
+    def test_the_loss_of_an_older_moment_is_reported(self):
+        node = self.adopt(self.standalone())
+        self.backup("start")
+        self.json("backup", "base")
+        os.remove(self.segments()[2])
+        wait_until(lambda: "moments before" in node.info("persistence")["backup_warning"], 20,
+                   "the node warns")
+        self.assertEqual(len(self.objects("shards/standalone/bases")), 2)
+
+    def test_a_retention_that_falls_unasked_deletes_nothing_until_it_is_confirmed(self):
+        node = self.adopt(self.standalone({"backup-target": self.target, "backup-keep": 7_776_000}))
+        node.await_field("persistence", "backup_state", "recording")
+        node.stop()
+        first = self.segments()[0]
+        node.options.update({"backup-keep": 1, "backup-base-every": 1})
+        node.start()
+        wait_until(lambda: "falls from 90 days" in node.info("persistence")["backup_warning"], 20,
+                   "the node warns")
+        self.assertEqual(self.segments()[0], first)
+        self.backup("start", "--keep", "1s")
+        wait_until(lambda: not os.path.exists(first), 20, "the node prunes")
 
     def test_deleted_users_and_settings_are_stored_again(self):
         node, alone = self.adopt(self.standalone()), self.standalone()
@@ -113,6 +137,8 @@ class SilentRepositoryTest(BackupTest):
         with disk.hanging():
             wait_until(disk.has_hung, 10, "an upload hangs")
             node.call("SET", "key", 1)
+            with contextlib.suppress(RespError):  # An open audit must not exempt the node.
+                node.call("SERVERBACKUP", "AUDIT")
             self.assertIn("has not stored", self.json("backup", "stop", code=1)["error"])
         self.json("backup", "stop")
         self.assertEqual(self.restore(alone)["restored"], 1)

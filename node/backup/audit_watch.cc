@@ -32,27 +32,63 @@ AuditWatch::Verdict AuditWatch::JudgeRival(const RecordingTick& tick,
                                            const backup::ShardLog::RunSummary& own,
                                            const backup::ShardLog::RunSummary& rival) {
   const backup::ShardLog::RunSummary known = std::exchange(rival_, rival);
-  if (rival.id != known.id || rival.last_ms != known.last_ms)
+  if (rival.id != known.id || rival.last_ms != known.last_ms) {
     rival_changed_ms_ = tick.now.monotonic_ms;
-  if (own.lineage_start_ms < rival.lineage_start_ms) return Verdict::kOutrank;
-  // An earlier primary that uploads the rest of its spool does not record.
-  if (rival.id == known.id && rival.last_ms > std::max(known.last_ms, own.id.start_ms))
-    return own.lineage_start_ms == rival.lineage_start_ms ? Verdict::kContested : Verdict::kYield;
-  const int64_t silent_ms =
+    writes_at_rival_change_ = tick.now.data_offset;
+  }
+  const bool ended =
+      tick.now.monotonic_ms - rival_changed_ms_ >=
       std::max(kSilentIntervals * tick.settings.upload_interval_ms, kSilentMillisMin);
-  if (tick.now.monotonic_ms - rival_changed_ms_ >= silent_ms) return Verdict::kOutrank;
-  return verdict_ == Verdict::kContested ? verdict_ : Verdict::kUnknown;
+  // A replaced primary that nobody writes to must not take over when its successor restarts.
+  if (verdict_ == Verdict::kContested)
+    return ended && tick.now.data_offset > writes_at_rival_change_ ? Verdict::kOutrank : verdict_;
+  if (ended || own.lineage_start_ms < rival.lineage_start_ms) return Verdict::kOutrank;
+  // An earlier primary that uploads the rest of its spool does not record.
+  if (rival.id != known.id || rival.last_ms <= std::max(known.last_ms, own.id.start_ms))
+    return Verdict::kUnknown;
+  return own.lineage_start_ms == rival.lineage_start_ms ? Verdict::kContested : Verdict::kYield;
+}
+
+void AuditWatch::Overrule() {
+  if (verdict_ == Verdict::kContested) verdict_ = Verdict::kOutrank;
 }
 
 void AuditWatch::OnAudit(const RecordingTick& tick, const backup::Audit& audit) {
   request_open_ = false;
   if (audit.rival.has_value()) {
-    verdict_ = JudgeRival(tick, audit.own, *audit.rival);
+    if (verdict_ != Verdict::kOutrank) verdict_ = JudgeRival(tick, audit.own, *audit.rival);
+    // A contest may last, and each of its audits is a full one.
+    const auto intervals = static_cast<int64_t>(audit.requests / kSurveyRequestsPerAudit);
+    if (verdict_ == Verdict::kContested)
+      next_request_ms_ += intervals * tick.settings.upload_interval_ms;
     return;
   }
   rival_ = {};
+  if (!audit.base.has_value()) {
+    verdict_ = Verdict::kBroken;
+    unbroken_since_ms_.reset();
+    return;
+  }
   verdict_ = full_demanded_ ? Verdict::kUnknown : Verdict::kRestorable;
-  if (!audit.base.has_value()) verdict_ = Verdict::kBroken;
+  if (!unbroken_since_ms_.has_value()) unbroken_since_ms_ = audit.unbroken_since_ms;
+}
+
+void AuditWatch::OnPruned(int64_t horizon_ms) {
+  if (unbroken_since_ms_.has_value())
+    unbroken_since_ms_ = std::max(*unbroken_since_ms_, horizon_ms);
+}
+
+bool AuditWatch::TakeSurvey() {
+  return verdict_ == Verdict::kRestorable && audits_until_survey_ > 0 &&
+         --audits_until_survey_ == 0;
+}
+
+bool AuditWatch::OnSurvey(const RecordingTick& tick, const backup::Audit& survey) {
+  audits_until_survey_ = std::max<uint64_t>(survey.requests / kSurveyRequestsPerAudit, 1);
+  if (!survey.base.has_value()) DemandFullAudit();
+  if (survey.unbroken_since_ms <= unbroken_since_ms_.value_or(INT64_MAX)) return false;
+  unbroken_since_ms_ = survey.unbroken_since_ms;
+  return survey.unbroken_since_ms > survey.restorable_ms - tick.settings.keep_ms;
 }
 
 }  // namespace slotmesh::node

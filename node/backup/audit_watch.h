@@ -1,6 +1,8 @@
 // Requests the audits of one run, and judges their results. A part of RecordingMachine, and as
 // pure.
 //
+// A *survey* is a periodic full audit. It runs beside the others, because it may take minutes.
+//
 // Two primaries may record as one shard: an old one that has returned, or a copy of a directory.
 // The one with the older lineage continues, and any primary outranks a run that has ended
 // (SAFETY 50).
@@ -23,14 +25,16 @@ class AuditWatch {
   // A rival has ended once it has stored nothing for this many upload intervals.
   static constexpr int64_t kSilentIntervals = 3;
   static constexpr int64_t kSilentMillisMin = 3000;
-  static constexpr size_t kUploadsMax = 256;  // Beyond this, a full audit replaces their checks.
+  static constexpr size_t kUploadsMax = 16'384;  // Beyond this, the next audit is a full one.
+  // The surveys are spaced so that they add this many requests to the average audit.
+  static constexpr uint64_t kSurveyRequestsPerAudit = 4;
 
   enum class Verdict : uint8_t {
     kUnknown,
     kRestorable,
     kBroken,     // The repository lacks the base or a part of the log.
     kOutrank,    // The primary must begin a run above the rival.
-    kContested,  // A rival with the same lineage records too. One of the two should step down.
+    kContested,  // A promoted replica records too, or has ended while this node is idle.
     kYield,      // A rival with an older lineage records too.
   };
 
@@ -42,6 +46,14 @@ class AuditWatch {
   std::optional<backup::AuditRequest> TakeRequest(const std::string& shard, int64_t monotonic_ms,
                                                   int64_t pause_ms);
   void OnAudit(const RecordingTick& tick, const backup::Audit& audit);
+  // True if the request that was just taken is also to be surveyed.
+  bool TakeSurvey();
+  // Returns true if the repository has lost earlier moments within the retention.
+  bool OnSurvey(const RecordingTick& tick, const backup::Audit& survey);
+  // The loss of moments before `horizon_ms` is no fault, even if the retention rises.
+  void OnPruned(int64_t horizon_ms);
+  // An operator has decided a contest for this node.
+  void Overrule();
 
   Verdict verdict() const { return verdict_; }
   // The rival of the last audit, or the least run.
@@ -56,6 +68,9 @@ class AuditWatch {
   backup::BaseName awaited_;
   bool full_demanded_ = false;
   bool request_open_ = false;
+  uint64_t audits_until_survey_ = 1;  // 0 while a survey runs.
+  std::optional<int64_t> unbroken_since_ms_;
+  uint64_t writes_at_rival_change_ = 0;  // See StreamPoint::data_offset.
   backup::ShardLog::RunSummary rival_;
   // These times are monotonic.
   int64_t next_request_ms_ = 0;

@@ -15,15 +15,15 @@ void BaseSchedule::CheckPeriod(const RecordingTick& tick, const backup::Mark& ma
   // The primary takes a base itself if its replica's is late by this share of the period.
   constexpr int64_t kLateShare = 4;
   constexpr int64_t kLateMillisMin = 5000;
-  if (pending()) return;
+  if (running_) return;
   const int64_t every_ms = tick.settings.base_every_ms;
   const int64_t late_ms = MillisSinceBase(mark) - every_ms;
   if (mark.base_ms == 0) {
-    demanded_ = leads;
+    due_ = leads;
   } else if (tick.taker == (leads ? BaseTaker::kPrimary : BaseTaker::kThisReplica)) {
-    demanded_ = late_ms >= 0;
+    due_ = late_ms >= 0;
   } else {
-    demanded_ = leads && late_ms >= std::max(every_ms / kLateShare, kLateMillisMin);
+    due_ = leads && late_ms >= std::max(every_ms / kLateShare, kLateMillisMin);
   }
 }
 
@@ -36,12 +36,18 @@ void BaseSchedule::CheckLogSize(const RecordingTick& tick, const backup::Mark& m
 }
 
 bool BaseSchedule::TakeDemand(int64_t monotonic_ms, bool base_runs) {
+  if (running_) ran_ms_ = monotonic_ms;
   if (base_runs) return false;
-  demanded_ |= std::exchange(running_, false);
-  if (!demanded_ || monotonic_ms < begun_ms_ + pause_ms_) return false;
-  demanded_ = false;
+  if (std::exchange(running_, false)) {
+    demanded_ |= runs_on_demand_;
+    due_ = true;
+    cut_ms_ = 0;
+  }
+  if (!pending() || monotonic_ms < ran_ms_ + pause_ms_) return false;
+  runs_on_demand_ = std::exchange(demanded_, false);
+  due_ = false;
   running_ = true;
-  begun_ms_ = monotonic_ms;
+  ran_ms_ = monotonic_ms;
   pause_ms_ = std::clamp(2 * pause_ms_, kPauseMillisMin, kPauseMillisMax);
   return true;
 }

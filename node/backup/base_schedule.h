@@ -21,7 +21,7 @@ class BaseSchedule {
 
   // Demands a base whose snapshot begins after this call.
   void Demand() { demanded_ = true; }
-  // Each demands a base if one is due at the time of the last mark.
+  // Each asks for a base if one is due at the time of the last mark.
   void CheckPeriod(const RecordingTick& tick, const backup::Mark& mark, bool leads);
   void CheckLogSize(const RecordingTick& tick, const backup::Mark& mark,
                     const backup::Audit& audit);
@@ -32,7 +32,7 @@ class BaseSchedule {
   // The last base has served its purpose, so the next one needs no pause.
   void EndBackoff();
 
-  bool pending() const { return demanded_ || running_; }
+  bool pending() const { return demanded_ || due_ || running_; }
 
  private:
   static constexpr int64_t kPauseMillisMin = 1000;
@@ -41,9 +41,11 @@ class BaseSchedule {
   int64_t MillisSinceBase(const backup::Mark& mark) const;
 
   bool demanded_ = false;
+  bool due_ = false;  // By the period. That ends if another node stores a base.
   bool running_ = false;
-  int64_t cut_ms_ = 0;    // Of this node's last base, which the primary may not know yet.
-  int64_t begun_ms_ = 0;  // Monotonic.
+  bool runs_on_demand_ = false;
+  int64_t cut_ms_ = 0;  // Of this node's last base, which the primary may not know yet.
+  int64_t ran_ms_ = 0;  // When a base last ran. Monotonic.
   int64_t pause_ms_ = 0;
 };
 

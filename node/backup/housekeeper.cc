@@ -21,12 +21,6 @@ void Housekeeper::Audit(const backup::AuditRequest& request) {
   worker_.Wake();
 }
 
-void Housekeeper::Prune(const backup::Retention& retention) {
-  const std::lock_guard lock(mutex_);
-  requests_.pruning = std::make_shared<backup::Retention>(retention);
-  worker_.Wake();
-}
-
 void Housekeeper::KeepRecord(int64_t ms, std::string json) {
   const std::lock_guard lock(mutex_);
   if (requests_.record != nullptr && requests_.record->json == json) return;
@@ -50,14 +44,14 @@ absl::StatusOr<bool> Housekeeper::Step() {
   std::unique_lock lock(mutex_);
   const Requests requests = requests_;
   lock.unlock();
-  const auto& [record, audit, base, pruning] = requests;
-  if ((!record || record->stored) && !audit && !base && !pruning && expired_.empty()) return false;
+  const auto& [record, audit, base] = requests;
+  if ((!record || record->stored) && !audit && !base) return false;
   const absl::StatusOr<backup::Repository*> connected = worker_.Connect();
   if (!connected.ok()) return connected.status();
   backup::Repository& repository = **connected;
   absl::Status status = StepRecord(repository, requests);
   if (status.ok()) status = StepAudit(repository, requests);
-  if (status.ok()) status = base ? StepBase(repository, base) : StepPruning(repository, requests);
+  if (status.ok() && base) status = StepBase(repository, base);
   if (!status.ok()) return status;
   return true;
 }
@@ -85,27 +79,9 @@ absl::Status Housekeeper::StepAudit(backup::Repository& repository, const Reques
   const BufferCharge listing(buffers_, auditor_.listing_bytes());
   const absl::StatusOr<backup::Audit> audit = auditor_.Run(repository, *requests.audit);
   if (!audit.ok()) return audit.status();
-  // If the repository has lost objects, the expired ones may be the last that can be restored.
-  if (!audit->base.has_value()) expired_.clear();
   const std::lock_guard lock(mutex_);
   if (requests_.audit == requests.audit) requests_.audit.reset();
   results_.audit = *audit;
-  return absl::OkStatus();
-}
-
-absl::Status Housekeeper::StepPruning(backup::Repository& repository, const Requests& requests) {
-  if (!expired_.empty()) {
-    absl::Status deleted = repository.Delete(expired_.front());
-    if (deleted.ok()) expired_.pop_front();
-    return deleted;
-  }
-  if (requests.pruning == nullptr) return absl::OkStatus();
-  const BufferCharge listing(buffers_, auditor_.listing_bytes());
-  const auto names = backup::FindExpired(repository, *requests.pruning);
-  if (!names.ok()) return names.status();
-  expired_.assign(names->begin(), names->end());
-  const std::lock_guard lock(mutex_);
-  requests_.pruning.reset();
   return absl::OkStatus();
 }
 

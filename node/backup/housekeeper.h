@@ -1,10 +1,9 @@
-// Does all work on the repository besides the log, on a thread of its own: it uploads bases and the
-// cluster's users and settings, audits, and prunes. Thread-safe.
+// Uploads bases and the cluster's users and settings, and runs the audits, on a thread of its own.
+// Thread-safe.
 #ifndef SLOTMESH_NODE_BACKUP_HOUSEKEEPER_H_
 #define SLOTMESH_NODE_BACKUP_HOUSEKEEPER_H_
 
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -13,7 +12,6 @@
 
 #include "absl/status/statusor.h"
 #include "admin/repository/auditor.h"
-#include "admin/repository/retention.h"
 #include "node/backup/repository_worker.h"
 #include "node/persist/local_file.h"
 #include "node/snapshot/buffer_account.h"
@@ -41,7 +39,6 @@ class Housekeeper {
   // Each of these replaces an earlier request of its kind that is not done. Null cancels a base.
   void StoreBase(std::shared_ptr<BaseUpload> upload);
   void Audit(const backup::AuditRequest& request);
-  void Prune(const backup::Retention& retention);
   // Stores the users and settings as those from `ms` on, if they have changed. Each audit stores
   // them again if another record has come into force. An empty `json` ends that.
   void KeepRecord(int64_t ms, std::string json);
@@ -60,21 +57,17 @@ class Housekeeper {
     std::shared_ptr<Record> record;
     std::shared_ptr<const backup::AuditRequest> audit;
     std::shared_ptr<BaseUpload> base;
-    std::shared_ptr<const backup::Retention> pruning;
   };
 
   absl::StatusOr<bool> Step();
-  // Each does nothing without its request.
+  // These two do nothing without their request.
   absl::Status StepRecord(backup::Repository& repository, const Requests& requests);
   absl::Status StepAudit(backup::Repository& repository, const Requests& requests);
-  absl::Status StepPruning(backup::Repository& repository, const Requests& requests);
   absl::Status StepBase(backup::Repository& repository, const std::shared_ptr<BaseUpload>& upload);
 
   Clock& clock_;
   const BufferAccount buffers_;
-  // Only the worker's thread uses these members.
-  backup::Auditor auditor_;
-  std::deque<std::string> expired_;
+  backup::Auditor auditor_;  // Only the worker's thread uses it.
 
   std::mutex mutex_;  // Guards the members below.
   Requests requests_;

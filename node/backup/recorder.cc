@@ -24,7 +24,8 @@ Recorder::Recorder(const Environment& environment, const SpoolNotes& notes)
       spool_(notes.folder(), env_.snapshots.save.snapshots.buffers(),
              [this] { uploader_.worker().Wake(); }),
       uploader_(engine_.clock, spool_, notes, env_.snapshots.save.snapshots.buffers()),
-      housekeeper_(engine_.clock, env_.snapshots.save.snapshots.buffers()) {
+      housekeeper_(engine_.clock, env_.snapshots.save.snapshots.buffers()),
+      surveyor_(engine_.clock, env_.snapshots.save.snapshots.buffers()) {
   env_.replication.replicas().set_tap(this);
 }
 
@@ -106,9 +107,11 @@ RecordingTick Recorder::GatherTick() {
   if (state.has_value() && MayMark() && !replicas.streaming()) replicas.BeginStream();
   const Config& config = engine_.config;
   const Housekeeper::Results results = housekeeper_.TakeResults();
+  const Surveyor::Results surveyed = surveyor_.TakeResults();
   std::string error = uploader_.worker().state().error;
   if (error.empty() && machine_.base_pending()) error = snapshot_error_;
   if (error.empty()) error = housekeeper_.worker().state().error;
+  if (error.empty()) error = surveyor_.worker().state().error;
   return {.now = Now(),
           .settings = {.upload_interval_ms = config.backup_upload_interval,
                        .base_every_ms = config.backup_base_every * kMillisPerSecond,
@@ -123,6 +126,8 @@ RecordingTick Recorder::GatherTick() {
           .uploaded = uploader_.TakeUploaded(),
           .stored_base = results.stored_base,
           .audit = results.audit,
+          .survey = surveyed.survey,
+          .held_keep_ms = surveyed.held_keep_ms,
           .base_runs = snapshot_ != nullptr || results.has_base};
 }
 
@@ -158,8 +163,8 @@ void Recorder::Perform(const RecordingOutput& out) {
   if (out.seal != Seal::kNo) spool_.Seal(/*due=*/out.seal == Seal::kUpload);
   if (out.drops_spool_up_to.has_value()) spool_.DropUpTo(*out.drops_spool_up_to);
   if (out.audit.has_value()) housekeeper_.Audit(*out.audit);
-  if (out.pruning.has_value() && env_.source.AllShardsAreCurrent())
-    housekeeper_.Prune(*out.pruning);
+  if (out.survey.has_value()) surveyor_.Survey(*out.survey);
+  if (out.pruning.has_value() && env_.source.AllShardsAreCurrent()) surveyor_.Prune(*out.pruning);
   if (out.takes_base) TakeBase();
 }
 
@@ -234,6 +239,7 @@ void Recorder::ConfigureWorkers() {
       config.backup_key_file};
   access_.sets_up = false;
   housekeeper_.worker().Configure(access_);
+  surveyor_.worker().Configure(access_);
   housekeeper_.set_rate_limit(config.backup_rate_limit);
   access_.sets_up = machine_.leads() && IsLead(*machine_.state());
   uploader_.worker().Configure(access_);
@@ -259,9 +265,13 @@ bool Recorder::Drained() const {
 }
 
 bool Recorder::Stop() {
-  uploader_.worker().Stop();
-  housekeeper_.worker().Stop();
-  return uploader_.worker().stopped() && housekeeper_.worker().stopped();
+  bool stopped = true;
+  for (RepositoryWorker* const worker :
+       {&uploader_.worker(), &housekeeper_.worker(), &surveyor_.worker()}) {
+    worker->Stop();
+    stopped &= worker->stopped();
+  }
+  return stopped;
 }
 
 BackupStatus Recorder::Status() const {

@@ -1,7 +1,7 @@
 // Records this node's share of a continuous backup to one repository (docs/internals/backups.md).
 //
 // It drives a RecordingMachine: it reads the engine, and performs the outputs on the stream, the
-// spool and the two threads that use the repository. Engine thread only. Borrows its environment.
+// spool and the three threads that use the repository. Engine thread only. Borrows its environment.
 #ifndef SLOTMESH_NODE_BACKUP_RECORDER_H_
 #define SLOTMESH_NODE_BACKUP_RECORDER_H_
 
@@ -18,6 +18,7 @@
 #include "node/backup/recording_machine.h"
 #include "node/backup/spool.h"
 #include "node/backup/spool_notes.h"
+#include "node/backup/surveyor.h"
 #include "node/replication/replication.h"
 #include "node/replication/stream_tap.h"
 #include "node/stats/log.h"
@@ -51,6 +52,7 @@ class Recorder final : private StreamTap {
   void MarkWrites();
   void DemandBase() { machine_.DemandBase(); }
   void DemandAudit() { machine_.DemandAudit(); }
+  void ConfirmRetention() { machine_.ConfirmRetention(); }
 
   // Ends the recording. A primary then uploads the rest of its spool.
   void Close();
@@ -99,6 +101,7 @@ class Recorder final : private StreamTap {
   Spool spool_;
   LogUploader uploader_;
   Housekeeper housekeeper_;
+  Surveyor surveyor_;
   Lifetime lifetime_;
 };
 

@@ -23,6 +23,11 @@ constexpr int64_t kPruningsPerRetention = 16;
 
 std::string SpanText(int64_t ms) { return backup::DurationText(std::abs(ms) / kMillisPerSecond); }
 
+std::string RetentionFall(int64_t from_ms, int64_t to_ms) {
+  return StrCat("the retention falls from ", SpanText(from_ms), " to ", SpanText(to_ms),
+                ", and any older moments will be deleted");
+}
+
 }  // namespace
 
 RecordingMachine::RecordingMachine(const StreamPoint& now, const Past& past)
@@ -34,9 +39,8 @@ RecordingOutput RecordingMachine::OnTick(const RecordingTick& tick) {
   Output out;
   if (mode_ == Mode::kClosed) return out;
   if (tick.settings.keep_ms < settings_.keep_ms) {
-    out.warnings.push_back(StrCat("the retention falls from ", SpanText(settings_.keep_ms), " to ",
-                                  SpanText(tick.settings.keep_ms),
-                                  ", and any older moments will be deleted"));
+    out.warnings.push_back(RetentionFall(settings_.keep_ms, tick.settings.keep_ms));
+    ConfirmRetention();
   }
   settings_ = tick.settings;
   WatchSpool(tick, &out);
@@ -162,6 +166,7 @@ RecordingOutput RecordingMachine::OnSnapshotBegun(const StreamPoint& now, backup
   bases_.OnCut(mark_.ms);
   base->name.position = {mark_.run, now.offset};
   base->name.ms = mark_.ms;
+  base->manifest.keep_ms = settings_.keep_ms;
   base->manifest.state = state_.value_or(backup::ShardState());
   return out;
 }
@@ -271,6 +276,22 @@ void RecordingMachine::TakeResults(const RecordingTick& tick, Output* out) {
     audits_.OnUploaded(segment);
   }
   if (tick.audit.has_value() && tick.audit->own.id == mark_.run) TakeAudit(tick, *tick.audit, out);
+  if (tick.survey.has_value() && tick.survey->own.id == mark_.run)
+    TakeSurvey(tick, *tick.survey, out);
+  if (tick.held_keep_ms <= settings_.keep_ms || retention_confirmed_) return;
+  Warn(tick.now,
+       StrCat(RetentionFall(tick.held_keep_ms, settings_.keep_ms),
+              " after a day. Restore or confirm it with slotmesh backup start --keep"),
+       out);
+}
+
+void RecordingMachine::TakeSurvey(const RecordingTick& tick, const backup::Audit& survey,
+                                  Output* out) {
+  if (!audits_.OnSurvey(tick, survey)) return;
+  Warn(tick.now,
+       StrCat("the repository has lost objects that moments before ",
+              backup::MomentText(survey.unbroken_since_ms), " need"),
+       out);
 }
 
 void RecordingMachine::TakeAudit(const RecordingTick& tick, const backup::Audit& audit,
@@ -297,26 +318,29 @@ void RecordingMachine::TakeAudit(const RecordingTick& tick, const backup::Audit&
 void RecordingMachine::PlanWork(const RecordingTick& tick, const backup::ShardState& state,
                                 Output* out) {
   const int64_t now_ms = tick.now.monotonic_ms;
-  if (audits_.verdict() != Verdict::kBroken) bases_.EndBackoff();
   bases_.CheckPeriod(tick, mark_, leads());
+  if (audits_.verdict() != Verdict::kBroken) bases_.EndBackoff();
   // The first base of a chain does not wait for one of an earlier chain.
   out->takes_base = bases_.TakeDemand(now_ms, tick.base_runs && !out->begins_chain);
   if (!leads() || mark_.base_ms == 0) return;
   out->audit = audits_.TakeRequest(state.shard, now_ms, SealPeriod() / 2);
+  if (out->audit.has_value() && audits_.TakeSurvey()) out->survey = out->audit;
   const int64_t keep_ms = settings_.keep_ms;
   const int64_t period_ms =
       std::clamp(keep_ms / kPruningsPerRetention, kMillisPerSecond, 60 * kMinuteMillis);
   if (audits_.verdict() != Verdict::kRestorable || pruned_ms_ > now_ms - period_ms) return;
   pruned_ms_ = now_ms;
+  audits_.OnPruned(mark_.ms - keep_ms);
   // The margin covers slots that were moving at the horizon, and restores that are running.
   const int64_t margin_ms = state.skew_ms + std::min(keep_ms, 10 * kMinuteMillis);
-  out->pruning = {state.shard, keep_ms + margin_ms,
+  out->pruning = {state.shard, keep_ms, margin_ms, retention_confirmed_,
                   IsLead(state) ? state.shards : std::vector<std::string>()};
 }
 
 void RecordingMachine::DemandBase() {
   if (mode_ == Mode::kYielded) mode_ = Mode::kIdle;
   if (leads()) bases_.Demand();
+  audits_.Overrule();
   if (audits_.verdict() != Verdict::kBroken) warning_.clear();
 }
 
@@ -345,7 +369,8 @@ std::string RecordingMachine::OwnError() const {
            "backup base";
   }
   if (audits_.verdict() == Verdict::kContested)
-    return "a promoted replica records this shard too, and a restore takes that node's data";
+    return "a restore takes the data of a promoted replica that has recorded this shard. If this "
+           "node has the right data, stop that one and run slotmesh backup base";
   if (leads() && state_.has_value() &&
       state_->skew_ms > admin::kBackupAgeSecondsMax * kMillisPerSecond)
     return StrCat("the clocks of the primaries differ by ", SpanText(state_->skew_ms),

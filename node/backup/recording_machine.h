@@ -62,6 +62,7 @@ class RecordingMachine {
   // An operator's requests. They take effect with the next tick.
   void DemandBase();
   void DemandAudit();
+  void ConfirmRetention() { retention_confirmed_ = true; }
   Output Close(const StreamPoint& now, bool with_last_mark);
 
   Mode mode() const { return mode_; }
@@ -94,6 +95,7 @@ class RecordingMachine {
 
   void TakeResults(const RecordingTick& tick, Output* out);
   void TakeAudit(const RecordingTick& tick, const backup::Audit& audit, Output* out);
+  void TakeSurvey(const RecordingTick& tick, const backup::Audit& survey, Output* out);
   void PlanWork(const RecordingTick& tick, const backup::ShardState& state, Output* out);
   void Warn(const StreamPoint& now, const std::string& text, Output* out);
   std::string OwnError() const;
@@ -112,6 +114,7 @@ class RecordingMachine {
 
   BaseSchedule bases_;
   AuditWatch audits_;
+  bool retention_confirmed_ = false;  // See Retention.
 
   // These times are monotonic.
   int64_t began_ms_;

@@ -85,12 +85,16 @@ TEST_F(RecordingMachineTest, Safety50AYoungerRivalIsOutrankedAtOnceButOnlyWithTh
   EXPECT_GT(mark_.run.rank(), kRival.rank());
 }
 
-TEST_F(RecordingMachineTest, Safety50APromotedReplicaIsOutrankedOnlyAfterItsEnd) {
+TEST_F(RecordingMachineTest, Safety50APromotedReplicaIsOutrankedOnlyAfterItsEndAndAWrite) {
   for (int i = 0; i < 10; ++i) AuditFindsRival(100, tick_.now.wall_ms);
   EXPECT_LT(mark_.run, kRival);
   EXPECT_NE(Status().error, "");
   const int64_t end_ms = tick_.now.wall_ms;
   for (int i = 0; i <= AuditWatch::kSilentIntervals; ++i) AuditFindsRival(100, end_ms);
+  AuditFindsRival(200, end_ms);  // It has restarted.
+  EXPECT_LT(mark_.run, kRival);
+  tick_.now.data_offset = ++tick_.now.offset;
+  AuditFindsRival(200, end_ms);
   EXPECT_GT(mark_.run, kRival);
 }
 
@@ -113,6 +117,26 @@ TEST_F(RecordingMachineTest, ALogThatOutgrowsItsBaseGetsAnotherButNotTooOften) {
   EXPECT_FALSE(AuditSucceeds().takes_base);
   Step(tick_.settings.base_every_ms / BaseSchedule::kEarlyBasesPerPeriodMax);
   EXPECT_TRUE(AuditSucceeds().takes_base);
+}
+
+TEST_F(RecordingMachineTest, ALongBaseThatFailsIsRepeatedAfterAPause) {
+  EXPECT_TRUE(Step(tick_.settings.base_every_ms).takes_base);
+  EXPECT_FALSE(Step(600'000).takes_base);
+  EXPECT_FALSE(Step().takes_base);
+  EXPECT_TRUE(Step(1000).takes_base);
+}
+
+TEST_F(RecordingMachineTest, SurveysAreSpacedByTheirCost) {
+  AuditSucceeds();
+  int surveys = 0;
+  for (int audits = 0; audits < 100; ++audits) {
+    tick_.uploaded = {{mark_.run, 0, tick_.now.offset, mark_.ms, mark_.ms}};
+    const bool surveyed = AuditSucceeds(10'000).survey.has_value();
+    tick_.survey.reset();
+    if (surveyed) tick_.survey = {.own = {mark_.run}, .base = base_.name, .requests = 80};
+    surveys += surveyed ? 1 : 0;
+  }
+  EXPECT_EQ(surveys * 80U, 100 * AuditWatch::kSurveyRequestsPerAudit);
 }
 
 TEST_F(RecordingMachineTest, AShorterRetentionIsLogged) {

@@ -25,6 +25,14 @@ TEST(RecordingSim, Safety49GreenMeansRestorableAndListedMomentsHaveTheModelsData
   EXPECT_GT(prunings, seeds.count);
 }
 
+TEST(RecordingSim, RestartsMovesAndPruningRaiseNoAlarm) {
+  for (uint64_t seed = 1; seed <= 15; ++seed) {
+    const Outcome outcome = Simulate(seed, {Fault::kRestart, Fault::kNewReplica, Fault::kMove});
+    EXPECT_EQ(outcome.violation, "") << seed;
+    EXPECT_FALSE(outcome.warned) << seed;
+  }
+}
+
 // True if one of a few seeds shows a false green with the old logic, and no violation without it.
 bool FindsFalseGreen(const std::vector<Fault>& faults, const OldLogic& old) {
   for (uint64_t seed = 1; seed <= 30; ++seed) {

@@ -55,10 +55,13 @@ struct RecordingTick {
   BaseTaker taker = BaseTaker::kPrimary;
   SpoolUsage spool;
   std::string error;  // Of the last upload, audit, pruning or snapshot.
-  // These three are the results since the last tick.
+  // These are the results since the last tick.
   std::vector<backup::Segment> uploaded;
   std::optional<backup::BaseName> stored_base;
   std::optional<backup::Audit> audit;
+  std::optional<backup::Audit> survey;
+  int64_t held_keep_ms = 0;  // See Expired.
+
   bool base_runs = false;  // A base is being saved or uploaded.
 };
 
@@ -76,8 +79,9 @@ struct RecordingOutput {
   std::string mark;       // If not empty, append it to the stream and call OnMarkAppended().
   Seal seal = Seal::kNo;  // Ends the spool's open file. With kUpload, all files become due.
   std::optional<uint64_t> drops_spool_up_to;
-  std::optional<backup::AuditRequest>
-      audit;  // Repeat it until it succeeds, or another replaces it.
+  // Repeat each of these three until it succeeds, or another one replaces it.
+  std::optional<backup::AuditRequest> audit;
+  std::optional<backup::AuditRequest> survey;  // For AuditFully().
   // Skip it while the backup of any shard is behind, because the last common moment may have
   // expired.
   std::optional<backup::Retention> pruning;

@@ -25,6 +25,7 @@
 #include "admin/session/advice.h"
 #include "admin/session/connect.h"
 #include "admin/store/open_store.h"
+#include "admin/view/health_report.h"
 #include "admin/view/json_output.h"
 #include "admin/view/plain_text.h"
 #include "node/resp/numbers.h"
@@ -211,8 +212,10 @@ absl::Status AwaitRestorable(const Invocation& cli, Recording& recording, bool w
 // Undoes the change if the nodes cannot record with it.
 absl::Status TryRecording(const Invocation& cli, Recording& recording,
                           const Recording::Settings& settings, bool runs) {
-  absl::StatusOr<Recording::Settings> undo =
-      runs ? recording.AskSettings() : Recording::Settings{{"backup-target", ""}};
+  absl::StatusOr<Recording::Settings> undo = recording.AskSettings();
+  if (!runs)
+    undo = Recording::Settings{{"backup-target", ""},
+                               {"backup-keep", undo.ok() ? (*undo)["backup-keep"] : std::nullopt}};
   if (!undo.ok()) return undo.status();
   std::erase_if(*undo, [&settings](const auto& one) { return !settings.contains(one.first); });
   absl::Status status = ChangeRecording(cli, recording, settings);
@@ -286,9 +289,10 @@ int StartRecording(const Invocation& cli, const BackupArguments& args) {
   if (first.runs()) (*settings)["backup-target"] = first.target;
   if (!AgreesToRetention(cli, recording, *settings, args.yes))
     return cli.Fail(absl::CancelledError("nothing was changed"));
-  // A replica and an earlier release refuse the audit.
+  // A replica and an earlier release refuse AUDIT and KEEP.
   if (first.runs()) recording.Demand(*before, "AUDIT").IgnoreError();
   const absl::Status started = TryRecording(cli, recording, *settings, first.runs());
+  if (started.ok() && !args.keep.empty()) recording.Demand(*before, "KEEP").IgnoreError();
   return started.ok() ? ShowRecording(cli, recording, first, target) : cli.Fail(started);
 }
 
@@ -309,19 +313,23 @@ int TakeBases(const Invocation& cli) {
 
 // Waits until the repository has the present. A silent repository causes no error for minutes.
 absl::Status AwaitUploads(const Invocation& cli, Recording& recording) {
+  recording.set_skips_silent(true);  // A shard that is down must not prevent the stop.
+  const absl::Cleanup reset = [&recording] { recording.set_skips_silent(false); };
   const auto before = recording.Ask();
-  if (!before.ok()) return absl::OkStatus();  // A shard that is down must not prevent the stop.
+  if (!before.ok()) return absl::OkStatus();
+  uint32_t age_seconds = 0;  // It includes the skew, which the slowest clock must make up.
   for (const RecorderInfo& one : *before) {
+    age_seconds = std::max(age_seconds, std::min(one.age_seconds, kBackupAgeSecondsMax));
     if (one.error.empty()) continue;
     return absl::FailedPreconditionError(absl::StrCat("the repository lacks the last ",
                                                       one.age_seconds, " s, because ",
                                                       ToText(one.node), " says: ", one.error));
   }
-  const absl::Status stored = AwaitRecorders(
-      cli, recording, kUploadPatience, [](const RecorderInfo& one, absl::Duration waited) {
-        return one.is_replica || (one.phase != "recording" && one.warning.empty()) ||
-               HasMomentWithin(one, waited);
-      });
+  const absl::Status stored =
+      AwaitRecorders(cli, recording, kUploadPatience + absl::Seconds(age_seconds),
+                     [](const RecorderInfo& one, absl::Duration waited) {
+                       return one.is_replica || !one.runs() || HasMomentWithin(one, waited);
+                     });
   if (stored.ok()) return absl::OkStatus();
   return absl::FailedPreconditionError(
       "the repository has not stored the last writes, so the backup continues");

@@ -6,7 +6,7 @@ _NAMES_BY_REASON = {
         hotkeys|help latency|help lolwut memory|help module|help object|help pubsub|help script|help
         serverbackup|help serverload|help slowlog|help xgroup|help xinfo|help""",
     "An operator sends it occasionally, to inspect or debug the server.": """
-        serverbackup|audit serverbackup|base
+        serverbackup|audit serverbackup|base serverbackup|keep
         acl|cat acl|dryrun acl|genpass acl|getuser acl|list acl|log acl|users
         cluster|count-failure-reports cluster|getslotmigrations cluster|replicas cluster|slaves
         cluster|staged command|list debug function|dump hotkeys|get hotkeys|reset hotkeys|start

@@ -208,7 +208,8 @@ void World::StartOnOldDisks() {
 }
 
 void World::StepClock(SimShard& shard) {
-  constexpr int64_t kSteps[] = {6000, -6000, kHourMillis, -kHourMillis, 1000 * kHourMillis};
+  // The short steps are no multiples of a tick, or two runs would begin in the same millisecond.
+  constexpr int64_t kSteps[] = {6060, -6060, kHourMillis, -kHourMillis, 1000 * kHourMillis};
   if (std::exchange(shard.clock_is_wrong, true)) return;
   const int64_t step_ms = kSteps[site_.random() % std::size(kSteps)];
   Tamper(StrCat("the clock of ", shard.state.shard, " steps by ", step_ms));
@@ -303,6 +304,7 @@ std::optional<uint32_t> World::GreenAgeSeconds() {
     }
     // A warning is red too. It is ignored here, or the first fault would end all checks.
     const BackupStatus status = shards_[i].primary->Status();
+    outcome_.warned |= status.failing();
     if (status.phase != "recording" || !status.error.empty()) return std::nullopt;
     report->backup_age_seconds = status.age_ms.value_or(0) / kMillisPerSecond;
   }

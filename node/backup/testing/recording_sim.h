@@ -39,6 +39,7 @@ struct Outcome {
   std::string story;      // The faults, and the objects at the end.
   int green_checks = 0;
   int prunings = 0;
+  bool warned = false;  // A primary has shown a warning or an error.
 };
 
 Outcome Simulate(uint64_t seed, const std::vector<Fault>& faults, const OldLogic& old = {});

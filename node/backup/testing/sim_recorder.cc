@@ -143,6 +143,7 @@ void SimRecorder::Perform(const RecordingOutput& out) {
     return file.sealed && !file.due && file.begin + file.bytes.size() <= out.drops_spool_up_to;
   });
   if (out.audit.has_value()) audit_ = out.audit;
+  if (out.survey.has_value() && !site_.old.trusts_uploads) survey_ = out.survey;
   if (out.pruning.has_value()) pruning_ = out.pruning;
   if (out.takes_base) base_.reset();
   snapshot_waits_ |= out.takes_base;
@@ -184,11 +185,17 @@ absl::Status SimRecorder::Work() {
     audit_.reset();
   }
   status.Update(UploadBase(repository));
+  if (survey_.has_value() && site_.Chance(80)) {
+    const absl::StatusOr<backup::Audit> survey = backup::AuditFully(repository, *survey_);
+    if (!survey.ok()) return survey.status();
+    results_.survey = *survey;
+    survey_.reset();
+  }
   if (!pruning_.has_value() || site_.Chance(90)) return status;
   const auto expired = backup::FindExpired(repository, *pruning_);
   if (!expired.ok()) return expired.status();
   pruning_.reset();
-  if (!expired->empty()) site_.prune(*expired);
+  if (!expired->names.empty()) site_.prune(expired->names);
   return status;
 }
 

@@ -94,7 +94,7 @@ class SimRecorder {
   void Perform(const RecordingOutput& out);
   void Seal(bool due);
   void BeginSnapshot();
-  // The work of the two threads. Each job may have to wait for a later tick.
+  // The work of the threads. Each job may have to wait for a later tick.
   absl::Status Work();
   absl::Status UploadSpool(backup::Repository& repository);
   absl::Status UploadBase(backup::Repository& repository);
@@ -116,6 +116,7 @@ class SimRecorder {
   std::optional<backup::Base> base_;
   std::string base_bytes_;
   std::optional<backup::AuditRequest> audit_;
+  std::optional<backup::AuditRequest> survey_;
   std::optional<backup::Retention> pruning_;
   RecordingTick results_;  // For the next tick.
 };

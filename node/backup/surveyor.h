@@ -1,0 +1,56 @@
+// Runs the surveys and prunes, on a thread of its own. Both list a shard's whole log, which must
+// not hold up the audits. Thread-safe.
+#ifndef SLOTMESH_NODE_BACKUP_SURVEYOR_H_
+#define SLOTMESH_NODE_BACKUP_SURVEYOR_H_
+
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/statusor.h"
+#include "admin/repository/auditor.h"
+#include "admin/repository/retention.h"
+#include "node/backup/repository_worker.h"
+#include "node/snapshot/buffer_account.h"
+
+namespace slotmesh::node {
+
+class Surveyor {
+ public:
+  struct Results {
+    std::optional<backup::Audit> survey;
+    int64_t held_keep_ms = 0;
+  };
+
+  Surveyor(Clock& clock, BufferAccount buffers)
+      : buffers_(std::move(buffers)), worker_(clock, [this] { return Step(); }) {}
+
+  RepositoryWorker& worker() { return worker_; }
+
+  // Each of these replaces an earlier request of its kind that is not done.
+  void Survey(const backup::AuditRequest& request);
+  void Prune(const backup::Retention& retention);
+  Results TakeResults();
+
+ private:
+  absl::StatusOr<bool> Step();
+
+  const BufferAccount buffers_;
+  // Only the worker's thread uses these members.
+  std::deque<std::string> expired_;
+  uint64_t listing_bytes_ = 0;
+
+  std::mutex mutex_;  // Guards the members below.
+  std::shared_ptr<const backup::AuditRequest> survey_;
+  std::optional<backup::Retention> pruning_;
+  Results results_;
+  RepositoryWorker worker_;  // Last, because its thread uses the other members.
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_BACKUP_SURVEYOR_H_
