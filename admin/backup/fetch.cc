@@ -15,6 +15,7 @@
 namespace slotmesh::admin {
 namespace {
 
+constexpr int64_t kUploadLagMillisMax = 60'000;  // Twice the longest backup-upload-interval.
 constexpr char kListAdvice[] = "slotmesh backup list shows the moments that --at can name.";
 
 // Damage that may hide data after `ms`.
@@ -103,6 +104,15 @@ absl::StatusOr<FetchedBackup> FetchMoment(Workbench& bench, const backup::Conten
     fetched.warnings.push_back(absl::StrCat(record.status().message(), "."));
   }
   for (const backup::RestorePlan::Part& part : plan->parts) {
+    // A primary that still records would have outranked an older run by now.
+    const int64_t start_ms = part.cut.run.start_ms;
+    if (part.log->StartsStale(part.cut.run) &&
+        part.log->last_ms() - start_ms < kUploadLagMillisMax) {
+      fetched.warnings.push_back(absl::StrCat("The shard ", part.log->shard(), " restarted at ",
+                                              backup::MomentText(start_ms),
+                                              " from an earlier state. If that was an old primary "
+                                              "or a copy, restore a moment before."));
+    }
     const absl::StatusOr<std::string> path = ReplayPart(bench, part, &fetched.warnings);
     if (!path.ok()) return path.status();
     fetched.data.files.push_back(
@@ -143,7 +153,6 @@ absl::StatusOr<ChosenBackup> ChooseBackup(const backup::Contents& contents,
 }
 
 absl::Status CheckEndOfLogs(const std::vector<backup::ShardLog>& logs, int64_t listed_ms) {
-  constexpr int64_t kUploadLagMillisMax = 60'000;  // Twice the longest backup-upload-interval.
   const std::vector<backup::TimeRange> ranges = backup::RestorableRanges(logs);
   if (ranges.empty())
     return absl::DataLossError("the continuous backup has no moment that all shards have recorded");

@@ -44,6 +44,7 @@ class Verifier {
   void CheckObjects(const backup::Contents& contents);
   void CheckLatest(const backup::Contents& contents, int64_t listed_ms);
   void CheckData(const backup::Contents& contents);
+  void CheckHoles(const backup::Contents& contents);
 
   bool is_clean() const { return failure_.ok() && verdict_.faults.empty(); }
   absl::StatusOr<Verdict> result() const {
@@ -120,7 +121,15 @@ void Verifier::CheckObjects(const backup::Contents& contents) {
     }
     for (const backup::Base* base : log.Bases())
       CheckFile(base->manifest.file, base->ManifestName());
-    for (const backup::ShardLog::Hole& hole : log.Holes()) Note(backup::HoleError(log, hole));
+  }
+}
+
+void Verifier::CheckHoles(const backup::Contents& contents) {
+  for (const backup::ShardLog& log : contents.logs) {
+    for (const backup::ShardLog::Hole& hole : log.Holes()) {
+      const absl::Status fault = backup::HoleError(log, hole);
+      if (std::ranges::count(verdict_.faults, fault) == 0) Note(fault);
+    }
   }
 }
 
@@ -187,6 +196,7 @@ absl::StatusOr<Verdict> VerifyBackups(Workbench& bench, bool deep, int64_t now_m
   verifier.CheckObjects(*contents);
   if (verifier.is_clean()) verifier.CheckLatest(*contents, now_ms);
   if (deep && verifier.is_clean()) verifier.CheckData(*contents);
+  verifier.CheckHoles(*contents);  // Last, because an old hole must not prevent the other checks.
   return verifier.result();
 }
 

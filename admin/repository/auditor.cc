@@ -93,6 +93,9 @@ absl::StatusOr<bool> Auditor::ConfirmBase(Repository& repository, const AuditReq
 }
 
 absl::StatusOr<Audit> Auditor::Run(Repository& repository, const AuditRequest& request) {
+  absl::StatusOr<std::vector<std::string>> shards = repository.List(kShardsFolder);
+  if (!shards.ok()) return shards.status();
+  std::ranges::sort(*shards);
   absl::StatusOr<bool> holds =
       audit_.base.has_value() && !request.full ? ConfirmLog(repository, request) : false;
   if (holds.value_or(false)) holds = ConfirmBase(repository, request);
@@ -104,6 +107,7 @@ absl::StatusOr<Audit> Auditor::Run(Repository& repository, const AuditRequest& r
     if (!full.ok()) return full;
     audit_ = *full;
   }
+  audit_.shards = *std::move(shards);
   segment_ = request.uploaded.back();
   return audit_;
 }

@@ -29,7 +29,8 @@ struct Audit {
   // A restore of the last upload starts from this base. Absent if there is no such restore.
   std::optional<BaseName> base;
   uint64_t base_bytes = 0;
-  int64_t restorable_ms = 0;  // The primary's last restorable moment. 0: it has none.
+  int64_t restorable_ms = 0;        // The primary's last restorable moment. 0: it has none.
+  std::vector<std::string> shards;  // Those that have objects. Sorted. Only Auditor lists them.
   // These are from the last full audit.
   int64_t unbroken_since_ms = 0;  // With `base`, all moments from this one on were restorable.
   uint64_t requests = 0;

@@ -63,12 +63,23 @@ std::optional<size_t> ShardLog::IndexOf(const RunId& id) const {
 }
 
 void ShardLog::LinkRuns() {
+  std::vector<bool> forked(runs_.size());
   for (Run& run : runs_) {
     const std::optional<Position> fork =
         run.states.empty() ? std::nullopt : run.states.front().state.fork;
     if (!fork.has_value() || fork->run >= run.id) continue;
-    run.parent = IndexOf(fork->run);
+    run.previous = run.parent = IndexOf(fork->run);
     run.fork = fork->offset;
+    if (run.parent.has_value()) forked[*run.parent] = true;
+  }
+  for (Run& run : runs_) {
+    const std::optional<Position> end =
+        run.states.empty() ? std::nullopt : run.states.front().state.resumed;
+    if (!end.has_value() || end->run >= run.id || run.parent.has_value()) continue;
+    const std::optional<size_t> earlier = IndexOf(end->run);
+    if (!earlier.has_value()) continue;
+    run.starts_stale = forked[*earlier] || runs_[*earlier].segments.back().end > end->offset;
+    if (!run.starts_stale) run.previous = earlier;
   }
 }
 
@@ -79,17 +90,21 @@ std::vector<std::vector<size_t>> ShardLog::SplitIntoLineages() {
     if (taken[last]) continue;
     std::vector<size_t>& lineage = lineages.emplace_back();
     std::optional<size_t> next = last;
-    for (; next.has_value() && !taken[*next]; next = runs_[*next].parent) {
+    for (; next.has_value() && !taken[*next]; next = runs_[*next].previous) {
       taken[*next] = true;
-      if (!lineage.empty()) runs_[*next].limit = runs_[lineage.back()].fork;
+      if (!lineage.empty() && runs_[lineage.back()].parent == next)
+        runs_[*next].limit = runs_[lineage.back()].fork;
       lineage.push_back(*next);
     }
-    for (const size_t run : lineage) runs_[run].discarded = next.has_value();
+    for (const size_t run : lineage)
+      runs_[run].discarded = runs_[lineage.back()].parent.has_value();
   }
   return lineages;
 }
 
 void ShardLog::AssignMoments(const std::vector<std::vector<size_t>>& lineages) {
+  // A copy must not show in a restart. A longer pause may be a wrong clock's, and hides no history.
+  constexpr int64_t kRestartMillisMax = 600'000;
   for (const std::vector<size_t>& lineage : lineages) {
     const RunId& greatest = runs_.back().id;
     for (const size_t run : lineage) {
@@ -100,12 +115,9 @@ void ShardLog::AssignMoments(const std::vector<std::vector<size_t>>& lineages) {
           id == greatest || (&lineage != lineages.data() && id.rank() == greatest.rank());
       if (!runs_[run].discarded) Claim(run, may_outlast ? INT64_MAX : greatest.start_ms - 1);
     }
+    if (&lineage == lineages.data()) BridgePauses(kRestartMillisMax);
   }
-  for (size_t i = 1; i < tenures_.size(); ++i) {
-    const Run& later = runs_[tenures_[i].run];
-    if (tenures_[i].first_ms == later.id.start_ms && Adjoins(runs_[tenures_[i - 1].run], later))
-      tenures_[i - 1].last_ms = later.id.start_ms - 1;
-  }
+  BridgePauses(INT64_MAX);
   for (const std::vector<size_t>& lineage : lineages) {
     const bool unused = std::ranges::none_of(tenures_, [&lineage](const Tenure& one) {
       return std::ranges::binary_search(lineage, one.run, std::greater());
@@ -117,7 +129,20 @@ void ShardLog::AssignMoments(const std::vector<std::vector<size_t>>& lineages) {
   for (size_t run = runs_.size(); run-- > 0;) {
     if (runs_[run].discarded) Claim(run, INT64_MAX);
   }
+  for (size_t i = lineages.size(); i-- > 1;) {
+    for (const size_t run : lineages[i]) Claim(run, INT64_MAX);
+  }
   for (const Tenure& tenure : chosen) ClaimFree(tenure);
+}
+
+void ShardLog::BridgePauses(int64_t longest_ms) {
+  for (size_t i = 1; i < tenures_.size(); ++i) {
+    const Run& later = runs_[tenures_[i].run];
+    if (tenures_[i].first_ms == later.id.start_ms &&
+        later.id.start_ms - tenures_[i - 1].last_ms <= longest_ms &&
+        Adjoins(runs_[tenures_[i - 1].run], later))
+      tenures_[i - 1].last_ms = later.id.start_ms - 1;
+  }
 }
 
 void ShardLog::Claim(size_t run, int64_t until_ms) {
@@ -340,9 +365,14 @@ ShardLog::RunSummary ShardLog::Summarize(const RunId& id) const {
   RunSummary summary{id, id.start_ms};
   std::optional<size_t> run = IndexOf(id);
   if (run.has_value()) summary.last_ms = runs_[*run].segments.back().last_ms;
-  for (; run.has_value(); run = runs_[*run].parent)
+  for (; run.has_value(); run = runs_[*run].previous)
     summary.lineage_start_ms = std::min(summary.lineage_start_ms, runs_[*run].id.start_ms);
   return summary;
+}
+
+bool ShardLog::StartsStale(const RunId& id) const {
+  const std::optional<size_t> run = IndexOf(id);
+  return run.has_value() && runs_[*run].starts_stale;
 }
 
 std::optional<RunId> ShardLog::RivalOf(const RunId& id) const {

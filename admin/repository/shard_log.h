@@ -1,11 +1,11 @@
 // The recorded history of one shard. It finds the base and the segments that give the shard's data
 // at a moment. Restores, listings, pruning and the nodes' audits all ask it (SAFETY 49).
 //
-// A *lineage* is a run with the runs whose stream it continues. Each moment belongs to one run,
-// and the lineage of the greatest run chooses first. A lineage that forks off a chosen one is
-// discarded, and so are a run's writes behind the fork of its successor. A log that is built
-// `with_discarded` has both. Immutable. A look-up takes time logarithmic in the number of segments.
-// Times are Unix milliseconds.
+// A *lineage* is a run with the runs that it continues, by a fork or by a restart from their very
+// end. Each moment belongs to one run, and the lineage of the greatest run chooses first. A lineage
+// that forks off a chosen one is discarded, and so are a run's writes behind the fork of its
+// successor. A log that is built `with_discarded` has both. Immutable. A look-up takes time
+// logarithmic in the number of segments. Times are Unix milliseconds.
 #ifndef SLOTMESH_ADMIN_REPOSITORY_SHARD_LOG_H_
 #define SLOTMESH_ADMIN_REPOSITORY_SHARD_LOG_H_
 
@@ -82,6 +82,8 @@ class ShardLog {
 
   // A run that the log lacks counts as a lineage without marks.
   RunSummary Summarize(const RunId& id) const;
+  // True if the run has begun with a restart from a point that another run had already passed.
+  bool StartsStale(const RunId& id) const;
   // Another run whose data a restore of the latest moment takes, or will take if it continues.
   std::optional<RunId> RivalOf(const RunId& id) const;
 
@@ -102,8 +104,10 @@ class ShardLog {
     std::vector<StateChange> states;  // By offset, with those of the bases.
     std::vector<uint64_t> marked;     // The offsets of the states that a mark has announced.
     std::optional<size_t> parent;     // The index of the run that it continues.
-    uint64_t fork = 0;                // The offset at which it does.
-    uint64_t limit = UINT64_MAX;      // The fork of its successor.
+    std::optional<size_t> previous;   // In its lineage: `parent`, or the run before its restart.
+    bool starts_stale = false;
+    uint64_t fork = 0;            // The offset at which it does.
+    uint64_t limit = UINT64_MAX;  // The fork of its successor.
     bool discarded = false;
   };
   // Consecutive moments that belong to one run.
@@ -127,6 +131,8 @@ class ShardLog {
   // Gives the run the moments up to `until_ms` that it has recorded, and that are still free.
   void Claim(size_t run, int64_t until_ms);
   void ClaimFree(Tenure wanted);
+  // Gives a run the free moments until the run that adjoins it, unless they exceed `longest_ms`.
+  void BridgePauses(int64_t longest_ms);
   // True if the shard took no write between the end of `earlier` and the start of `later`.
   static bool Adjoins(const Run& earlier, const Run& later);
   const Tenure* TenureAt(int64_t ms) const;

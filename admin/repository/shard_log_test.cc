@@ -42,6 +42,20 @@ TEST_F(ShardLogTest, Safety50ACopyHidesOnlyItsOwnMomentsAndNoneOnceItIsOutranked
   EXPECT_EQ(ShardLog(objects_).RivalOf(higher), std::nullopt);
 }
 
+TEST_F(ShardLogTest, Safety50ARestartKeepsTheLineageButACopyDoesNot) {
+  const Position end = Record(kFirst, 30);
+  const RunId copy =
+      Record({0, 1, 110'000}, 30, {.resumes = true, .resumed = {{kFirst, 5000}}}).run;
+  EXPECT_EQ(RunAt(120'000, /*with_discarded=*/true), kFirst);
+  const RunId live = Record({0, 1, 131'000}, 10, {.resumes = true, .resumed = end}).run;
+  EXPECT_EQ(RunAt(120'000), kFirst);
+  const ShardLog log(objects_);
+  EXPECT_LT(log.Summarize(live).lineage_start_ms, log.Summarize(copy).lineage_start_ms);
+  EXPECT_TRUE(log.StartsStale(copy));
+  EXPECT_FALSE(log.StartsStale(live));
+  EXPECT_EQ(RunAt(130'500), kFirst);
+}
+
 TEST_F(ShardLogTest, TheHistoryBeforeAReturnToOldDisksStays) {
   const RunId abandoned = Record({0, 5, 110'000}, 10, {.fork = Record(kFirst, 10)}).run;
   const Position live = Record({0, 1, 130'000}, 10);

@@ -54,7 +54,7 @@ class BackupHealthTest(BackupTest):
         os.remove(self.segments()[2])
         wait_until(lambda: "moments before" in node.info("persistence")["backup_warning"], 20,
                    "the node warns")
-        self.assertEqual(len(self.objects("shards/standalone/bases")), 2)
+        self.assertEqual(self.verify("--deep", code=1)["compared"], 2)
 
     def test_a_retention_that_falls_unasked_deletes_nothing_until_it_is_confirmed(self):
         node = self.adopt(self.standalone({"backup-target": self.target, "backup-keep": 7_776_000}))
@@ -104,6 +104,26 @@ class BackupHealthTest(BackupTest):
         clock.shift(-300)
         wait_until(lambda: "no moment after" in self.verify(code=1)["faults"][0], 10,
                    "verify finds the later segments unusable", pause=0.1)
+
+    def test_a_primary_with_a_repository_of_its_own_is_never_healthy(self):
+        nodes = self.form(2, options=QUICK)
+        self.backup("start")
+        lead = min(nodes, key=lambda node: node.call("CLUSTER", "MYSHARDID"))
+        lead.call("CONFIG", "SET", "backup-target", self.target + "-local")
+        wait_until(lambda: "another shard" in lead.info("persistence").get("backup_error", ""), 30,
+                   "it reports an error")
+        self.assertIn("another shard", self.json("backup", "stop", code=1)["error"])
+
+    def test_stop_changes_nothing_while_a_shard_is_down(self):
+        first, _, third = self.form(3, options=QUICK)
+        self.backup("start")
+        third.kill()
+        wait_until(lambda: "shard-down" in self.tool("check", code=None), 20, "the shard is down",
+                   pause=0.1)
+        self.json("backup", "stop", code=3)
+        self.assertEqual(first.info("persistence")["backup_target"], self.target)
+        self.json("backup", "stop", "--accept-data-loss")
+        self.assertEqual(first.info("persistence")["backup_state"], "off")
 
     def test_verify_fails_without_a_part_that_a_restore_needs(self):
         self.form(2, options=QUICK)
@@ -205,6 +225,7 @@ class RivalsAndClocksTest(BackupTest):
             self.await_findings(set())
             primary = self.cluster.replica_of(primary)
             self.tool("failover", primary.address, "--yes")
+            self.assertNotIn("but not on", self.tool("check", code=None))
         self.await_findings(set())
         self.write_to_each_shard("abandoned")
         moment = self.checkpoint()

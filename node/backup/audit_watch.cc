@@ -4,6 +4,14 @@
 #include <utility>
 
 namespace slotmesh::node {
+namespace {
+
+int64_t SilentMillis(const RecordingTick& tick) {
+  return std::max(AuditWatch::kSilentIntervals * tick.settings.upload_interval_ms,
+                  AuditWatch::kSilentMillisMin);
+}
+
+}  // namespace
 
 void AuditWatch::OnUploaded(const backup::Segment& segment) {
   if (uploaded_.size() == kUploadsMax) uploaded_.clear();
@@ -36,9 +44,7 @@ AuditWatch::Verdict AuditWatch::JudgeRival(const RecordingTick& tick,
     rival_changed_ms_ = tick.now.monotonic_ms;
     writes_at_rival_change_ = tick.now.data_offset;
   }
-  const bool ended =
-      tick.now.monotonic_ms - rival_changed_ms_ >=
-      std::max(kSilentIntervals * tick.settings.upload_interval_ms, kSilentMillisMin);
+  const bool ended = tick.now.monotonic_ms - rival_changed_ms_ >= SilentMillis(tick);
   // A replaced primary that nobody writes to must not take over when its successor restarts.
   if (verdict_ == Verdict::kContested)
     return ended && tick.now.data_offset > writes_at_rival_change_ ? Verdict::kOutrank : verdict_;
@@ -67,6 +73,12 @@ void AuditWatch::OnAudit(const RecordingTick& tick, const backup::Audit& audit) 
   if (!audit.base.has_value()) {
     verdict_ = Verdict::kBroken;
     unbroken_since_ms_.reset();
+    return;
+  }
+  if (tick.state.has_value() && !std::ranges::includes(audit.shards, tick.state->shards)) {
+    if (std::exchange(verdict_, Verdict::kAlone) != Verdict::kAlone)
+      alone_since_ms_ = tick.now.monotonic_ms;
+    alone_for_long_ = tick.now.monotonic_ms - alone_since_ms_ >= SilentMillis(tick);
     return;
   }
   verdict_ = full_demanded_ ? Verdict::kUnknown : Verdict::kRestorable;

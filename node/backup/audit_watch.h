@@ -33,6 +33,7 @@ class AuditWatch {
     kUnknown,
     kRestorable,
     kBroken,     // The repository lacks the base or a part of the log.
+    kAlone,      // The repository lacks another shard, as if this node had a folder of its own.
     kOutrank,    // The primary must begin a run above the rival.
     kContested,  // A promoted replica records too, or has ended while this node is idle.
     kYield,      // A rival with an older lineage records too.
@@ -56,6 +57,8 @@ class AuditWatch {
   void Overrule();
 
   Verdict verdict() const { return verdict_; }
+  // True if kAlone has lasted longer than the first upload of a shard may take.
+  bool stays_alone() const { return verdict_ == Verdict::kAlone && alone_for_long_; }
   // The rival of the last audit, or the least run.
   backup::RunId rival() const { return rival_.id; }
 
@@ -68,6 +71,7 @@ class AuditWatch {
   backup::BaseName awaited_;
   bool full_demanded_ = false;
   bool request_open_ = false;
+  bool alone_for_long_ = false;
   uint64_t audits_until_survey_ = 1;  // 0 while a survey runs.
   std::optional<int64_t> unbroken_since_ms_;
   uint64_t writes_at_rival_change_ = 0;  // See StreamPoint::data_offset.
@@ -75,6 +79,7 @@ class AuditWatch {
   // These times are monotonic.
   int64_t next_request_ms_ = 0;
   int64_t rival_changed_ms_ = 0;
+  int64_t alone_since_ms_ = 0;
 };
 
 }  // namespace slotmesh::node

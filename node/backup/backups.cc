@@ -85,6 +85,11 @@ void Backups::Close() {
     recorder_->Close();
     const int64_t end_ms = MonotonicMillis() + kShutdownMillis;
     while (!recorder_->Drained() && MonotonicMillis() < end_ms) env_.sleep(kPollMicros);
+    if (const uint64_t rest = recorder_->Status().spool_bytes;
+        rest > 0 && !engine_.replication.is_replica) {
+      env_.log.Warning(StrCat("Backup: the last ", rest,
+                              " bytes of the log wait in the spool for this node's next start."));
+    }
   }
   recorder_.reset();
   notes_.reset();

@@ -300,7 +300,7 @@ void RecordingMachine::TakeAudit(const RecordingTick& tick, const backup::Audit&
   audits_.OnAudit(tick, audit);
   if (audits_.verdict() == Verdict::kYield) EndChain(Mode::kYielded, out);
   if (audit.rival.has_value()) return;
-  mark_.restorable_ms = audit.restorable_ms;
+  if (audits_.verdict() != Verdict::kAlone) mark_.restorable_ms = audit.restorable_ms;
   mark_.base_ms = audit.base.has_value() ? audit.base->ms : 0;
   if (audit.base.has_value()) return bases_.CheckLogSize(tick, mark_, audit);
   bases_.Demand();
@@ -311,7 +311,7 @@ void RecordingMachine::TakeAudit(const RecordingTick& tick, const backup::Audit&
               audit.restorable_ms == 0
                   ? ""
                   : StrCat("after ", backup::MomentText(audit.restorable_ms), " and "),
-              "before its next base are lost"),
+              "before its next base may be lost"),
        out);
 }
 
@@ -368,6 +368,9 @@ std::string RecordingMachine::OwnError() const {
            "copy, give it another backup-target. Otherwise stop the other node, and run slotmesh "
            "backup base";
   }
+  if (audits_.stays_alone())
+    return "the repository has nothing of another shard. All primaries must record to the same "
+           "folder or bucket";
   if (audits_.verdict() == Verdict::kContested)
     return "a restore takes the data of a promoted replica that has recorded this shard. If this "
            "node has the right data, stop that one and run slotmesh backup base";

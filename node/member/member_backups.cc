@@ -53,6 +53,8 @@ void MemberBackups::Tick() {
   std::optional<uint32_t> age_seconds;
   if (status.age_ms.has_value())
     age_seconds = static_cast<uint32_t>(*status.age_ms / kMillisPerSecond);
+  // A promoted replica's last report must not look like that of a primary which does not record.
+  if (engine_.replication.is_replica && !status.target.empty()) age_seconds = 0;
   observer_.set_backup(age_seconds, status.failing());
   if (!status.age_ms.has_value() || engine_.turn_ns < next_measure_ns_) return;
   next_measure_ns_ = engine_.turn_ns + kNanosPerSecond;

@@ -313,10 +313,8 @@ int TakeBases(const Invocation& cli) {
 
 // Waits until the repository has the present. A silent repository causes no error for minutes.
 absl::Status AwaitUploads(const Invocation& cli, Recording& recording) {
-  recording.set_skips_silent(true);  // A shard that is down must not prevent the stop.
-  const absl::Cleanup reset = [&recording] { recording.set_skips_silent(false); };
   const auto before = recording.Ask();
-  if (!before.ok()) return absl::OkStatus();
+  if (!before.ok()) return before.status();
   uint32_t age_seconds = 0;  // It includes the skew, which the slowest clock must make up.
   for (const RecorderInfo& one : *before) {
     age_seconds = std::max(age_seconds, std::min(one.age_seconds, kBackupAgeSecondsMax));
@@ -340,10 +338,12 @@ int StopRecording(const Invocation& cli, const BackupArguments& args) {
   if (!source.ok()) return cli.Fail(source.status());
   Recording recording(source->first, source->second, [&cli] { return cli.Connect(); });
   absl::Status status = args.accept_data_loss ? absl::OkStatus() : AwaitUploads(cli, recording);
-  if (!status.ok())
-    return cli.Fail(WithAdvice(
+  if (!status.ok() && AdviceOf(status).empty())
+    status = WithAdvice(
         status,
-        "Repair the repository, or add --accept-data-loss to end the backup without them."));
+        "Repair that, or add --accept-data-loss to end the backup without the last writes.");
+  if (!status.ok()) return cli.Fail(status);
+  recording.set_skips_silent(args.accept_data_loss);
   status = ChangeRecording(cli, recording, {{"backup-target", ""}});
   if (status.ok()) {
     status =

@@ -62,6 +62,8 @@ std::vector<BackupRow> BackupRows(const backup::Contents& contents) {
     for (const backup::Base* base : log.Bases()) {
       if (!base->manifest.state.resumes || base->name.ms != base->name.position.run.start_ms)
         continue;
+      const auto cut = log.Find(base->name.ms);
+      if (cut.has_value() && cut->run != base->name.position.run) continue;
       rows.push_back({base->name.ms, base->name.ms, "restart",
                       absl::StrCat("shard ", ShortName(log), " came back with ",
                                    Counted(base->manifest.file.keys, "key"))});

@@ -231,6 +231,7 @@ absl::StatusOr<backup::Audit> SimRecorder::RunAudit(backup::Repository& reposito
   if (!bases.ok()) return bases.status();
   const backup::Segment& last = request.uploaded.back();
   backup::Audit audit{.own = {last.run}, .restorable_ms = last.last_ms};
+  if (machine_.state() != nullptr) audit.shards = machine_.state()->shards;
   for (const std::string& name : *bases)
     audit.base = std::max(audit.base, backup::BaseName::Parse(name));
   return audit;
