@@ -1,5 +1,4 @@
-// Requests the audits of one run, and judges their results. A part of RecordingMachine, and as
-// pure.
+// Requests the audits of one run, and judges their results. A pure part of RecordingMachine.
 //
 // A *survey* is a periodic full audit. It runs beside the others, because it may take minutes.
 //

@@ -1,4 +1,4 @@
-// Decides when a recording node takes a base. A part of RecordingMachine, and as pure.
+// Decides when a recording node takes a base. A pure part of RecordingMachine.
 //
 // The primary takes the bases without which its log is useless, and those that replace a long log.
 // A replica takes the periodic ones if there is one.

@@ -266,8 +266,8 @@ void RecordingMachine::TakeResults(const RecordingTick& tick, Output* out) {
   }
   if (!leads()) return;
   if (tick.stored_base.has_value() && !bases_.pending()) {
+    if (mark_.base_ms == 0) audits_.AwaitLogOf(*tick.stored_base);
     mark_.base_ms = tick.stored_base->ms;
-    audits_.AwaitLogOf(*tick.stored_base);
     seal_demanded_ = true;  // The audit of the base follows the next upload.
   }
   for (const backup::Segment& segment : tick.uploaded) {

@@ -73,8 +73,8 @@ struct RecordingOutput {
   std::vector<std::string> warnings;  // For the log.
   std::vector<std::string> notices;
   bool clears_spool_error = false;
-  bool ends_chain =
-      false;  // All files of the spool become due, because no other node may have them.
+  // Makes all files of the spool due, because no other node may have them.
+  bool ends_chain = false;
   bool begins_chain = false;
   std::string mark;       // If not empty, append it to the stream and call OnMarkAppended().
   Seal seal = Seal::kNo;  // Ends the spool's open file. With kUpload, all files become due.
