@@ -18,10 +18,11 @@ namespace {
 constexpr absl::Duration kSilence = absl::Milliseconds(100);
 constexpr absl::Duration kCopyPause = absl::Milliseconds(50);
 constexpr absl::Duration kKeyCountInterval = absl::Seconds(1);
+constexpr absl::Duration kOwnerInterval = absl::Seconds(10);  // Each reading asks all nodes.
 // In a smaller batch, the round trips would dominate the time per key.
 constexpr size_t kTimedKeysMin = 64;
 
-absl::Status SourceLostKeys(const HostPort& server, const char* event) {
+absl::Status SourceLostKeys(const HostPort& server, const std::string& event) {
   return absl::DataLossError(absl::StrCat(
       "the source ", ToText(server), " ", event,
       ". The destination keeps its keys. If the source has the right data, resume with --mirror"));
@@ -78,6 +79,7 @@ absl::StatusOr<bool> ShardCopy::Reopen(absl::Status error) {
       restarted_ = restarted_ || !same_id || source_->run_id().empty();
     }
     source_ = *std::move(source);
+    owner_read_at_ = absl::InfinitePast();
     CopySlots(own, nullptr);
     return true;
   }
@@ -90,9 +92,32 @@ absl::Status ShardCopy::CheckRestart() {
   if (!restarted_) return absl::OkStatus();
   const absl::StatusOr<uint64_t> count = source_->CountKeys();
   if (!count.ok()) return count.status();
-  if (*count * 2 < key_count_)
-    return SourceLostKeys(address_, "has restarted without most of its keys");
+  if (*count * 2 < key_count_) {
+    return SourceLostKeys(address_, only_.has_value()
+                                        ? absl::StrCat("has lost most keys of database ", *only_,
+                                                       ", whose owner has restarted or changed")
+                                        : "has restarted without most of its keys");
+  }
   restarted_ = false;
+  return absl::OkStatus();
+}
+
+absl::Status ShardCopy::Recount() {
+  if (restarted_) return absl::OkStatus();
+  counted_at_ = now_();
+  const absl::StatusOr<uint64_t> count = source_->CountKeys();
+  if (!count.ok()) return count.status();
+  // A database that does not exist gets its owner with its first key.
+  const bool jumps = *count * 2 < key_count_ || (key_count_ == 0 && *count > 0);
+  if (only_.has_value() && (jumps || counted_at_ - owner_read_at_ >= kOwnerInterval)) {
+    const absl::StatusOr<OwnerProcess> owner = source_->Owner();
+    if (!owner.ok()) return owner.status();
+    restarted_ = !owner->Continues(owner_.value_or(*owner));
+    owner_ = *owner;
+    owner_read_at_ = counted_at_;
+    if (absl::Status kept = CheckRestart(); !kept.ok()) return kept;
+  }
+  key_count_ = *count;
   return absl::OkStatus();
 }
 
@@ -156,18 +181,17 @@ absl::Status ShardCopy::NoteChanged(absl::Duration wait) {
   }
   if (now_() - published_at_ >= kCopyPause) PublishBacklog();
   if (changes->all) return OnAllChanged();
-  if (restarted_ || now_() - counted_at_ < kKeyCountInterval) return absl::OkStatus();
-  counted_at_ = now_();
-  const absl::StatusOr<uint64_t> count = source_->CountKeys();
-  key_count_ = count.value_or(key_count_);
-  return count.status();
+  return now_() - counted_at_ < kKeyCountInterval ? absl::OkStatus() : Recount();
 }
 
 absl::Status ShardCopy::OnAllChanged() {
   if (shared_.kind == CopySide::Kind::kServer)
     return SourceLostKeys(address_, "has replaced a whole database (FLUSHALL, FLUSHDB or SWAPDB)");
-  // Other users of the shard must not delay the end with their flushes.
-  if (noted_all_ && only_.has_value()) return absl::OkStatus();
+  if (only_.has_value()) {
+    owner_read_at_ = absl::InfinitePast();
+    // Other users of the shard must not delay the end with their flushes.
+    if (absl::Status counted = Recount(); !counted.ok() || noted_all_) return counted;
+  }
   // A replica discards its data before it copies its new primary's.
   const absl::StatusOr<bool> replica = only_.has_value() ? false : source_->IsReplica();
   if (!replica.ok()) return replica.status();
@@ -395,6 +419,7 @@ absl::StatusOr<size_t> ShardCopy::Write(Source::Taken read, absl::Duration dump_
     bool stream = false;
   };
   absl::Status done = read.states.empty() ? absl::OkStatus() : CheckRestart();
+  if (done.ok() && only_.has_value()) done = Recount();
   if (!done.ok()) return done;
   const absl::Time begin = now_();
   const size_t count = read.states.size();

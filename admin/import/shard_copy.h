@@ -138,6 +138,9 @@ class ShardCopy {
   absl::StatusOr<bool> Reopen(absl::Status error);
   // DATA_LOSS if the server has lost its keys in a restart. Call before its keys are written.
   absl::Status CheckRestart();
+  // Updates key_count_. The owner of a whole database can restart while the connections stay open,
+  // so this also calls CheckRestart() if that process has changed.
+  absl::Status Recount();
   absl::StatusOr<bool> IsReplaced();
   // An infinite `wait` notes all changes until now.
   absl::Status NoteChanged(absl::Duration wait);
@@ -195,6 +198,8 @@ class ShardCopy {
   uint64_t key_count_ = 0;  // Of the server. It stays unchanged while restarted_ is set.
   absl::Time counted_at_ = absl::InfinitePast();
   bool restarted_ = false;
+  std::optional<OwnerProcess> owner_;  // Of a whole database.
+  absl::Time owner_read_at_ = absl::InfinitePast();
 
   std::atomic<uint64_t> steps_ = 0;  // Rises when all that was read has been written.
   std::atomic<int> finished_round_ = 0;

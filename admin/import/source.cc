@@ -183,6 +183,14 @@ absl::StatusOr<uint64_t> Source::CountKeys() {
   return static_cast<uint64_t>(keys->integer);
 }
 
+absl::StatusOr<OwnerProcess> Source::Owner() {
+  const absl::StatusOr<node::ReplyValue> info = data_.Require({"INFO", "persistence", "cpu"});
+  if (!info.ok()) return info.status();
+  const InfoFields fields = ParseInfoFields(info->text);
+  if (!fields.contains("database_owner_missing")) return OwnerProcess(fields);
+  return data_.Refusal("INFO", "TRYAGAIN the database's owner does not answer");
+}
+
 absl::StatusOr<bool> Source::Select(int database) {
   if (database == database_) return true;
   const absl::StatusOr<node::ReplyValue> reply = data_.Ask({"SELECT", absl::StrCat(database)});

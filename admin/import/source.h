@@ -18,6 +18,7 @@
 #include "absl/time/time.h"
 #include "absl/types/span.h"
 #include "admin/import/change_feed.h"
+#include "admin/import/owner_process.h"
 #include "admin/import/patient_client.h"
 #include "admin/import/routes.h"
 
@@ -78,6 +79,8 @@ class Source {
   // In all of them.
   absl::StatusOr<uint64_t> CountKeys();
   absl::StatusOr<bool> IsReplica();
+  // REQUIRES: the source is a whole database, and CountKeys() has selected it.
+  absl::StatusOr<OwnerProcess> Owner();
 
   // Some keys of the database. *cursor is "0" to begin with, and is so again at the end.
   absl::StatusOr<std::vector<std::string>> Scan(int database, std::string* cursor);
