@@ -64,7 +64,8 @@ absl::StatusOr<CopyVerifier::Result> CopyVerifier::Run() {
   suspects_.OnCopyEnded(env_.now());
   Result result;
   if (absl::Status done = Retry([&] { return Conclude(&result); }); !done.ok()) return done;
-  result.differences.by_type_only = by_type_only_.size();
+  result.late = *std::move(late_);
+  result.by_type_only = by_type_only_.size();
   return result;
 }
 
@@ -106,7 +107,7 @@ absl::Status CopyVerifier::Conclude(Result* result) {
     absl::Status done = CatchUp();
     const bool is_last = round > 0 && unknown_.empty();
     if (done.ok() && !unknown_.empty()) done = CompareUnknown();
-    result->differences = {};
+    result->unequal.clear();
     if (done.ok()) done = CompareSuspects(suspects_.TakeAll(), result);
     if (!done.ok() || is_last) return done;
   }
@@ -151,10 +152,7 @@ absl::Status CopyVerifier::CompareSuspects(absl::Span<const std::string> names, 
         OnCompared(keys, /*were_due=*/true);
         if (result == nullptr) return;
         for (const ComparedKey& key : keys) {
-          if (IsDifference(key.match)) result->differences.Add(key);
-          // A key that has only expired or moved is equal.
-          if (key.match != KeyMatch::kEqual && late_->contains(key.name))
-            result->late_write = key.name;
+          if (key.match != KeyMatch::kEqual) result->unequal.push_back(key);
         }
       });
   if (!done.ok()) unknown_.slots = slots::SlotSet::All();

@@ -15,6 +15,7 @@
 #include <set>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "absl/container/flat_hash_set.h"
 #include "absl/status/statusor.h"
@@ -38,8 +39,9 @@ class CopyVerifier {
     Suspects::Summary suspects;
   };
   struct Result {
-    Differences differences;
-    std::optional<std::string> late_write;  // A key that the source has changed after the copy.
+    std::vector<ComparedKey> unequal;
+    absl::flat_hash_set<std::string> late;  // The source has reported these names after the copy.
+    uint64_t by_type_only = 0;
   };
 
   // Borrows `rate`.
@@ -66,7 +68,7 @@ class CopyVerifier {
   absl::Status CatchUp();
   void TakeChanges();
   absl::Status CompareUnknown();
-  // Adds the differences to *result, if that is given.
+  // Adds the unequal keys to *result, if that is given.
   absl::Status CompareSuspects(absl::Span<const std::string> names, Result* result);
   void OnCompared(absl::Span<const ComparedKey> keys, bool were_due);
 

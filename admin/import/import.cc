@@ -1,5 +1,6 @@
 #include "admin/import/import.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -46,6 +47,8 @@ class ImportRun {
   absl::Status CheckEvictions();
   // Retries `step` for kSidePatience, because a primary of either side may be failing over.
   absl::Status Retry(absl::FunctionRef<absl::Status()> step);
+  // Follows the source's last evictions, and returns the keys that they do not explain.
+  std::vector<ComparedKey> WithoutEvicted(std::vector<ComparedKey> unequal);
   void FindLateWrite();
   absl::Status Verify();
 
@@ -213,16 +216,28 @@ absl::Status ImportRun::End() {
   return done.ok() ? CheckEvictions() : done;
 }
 
+std::vector<ComparedKey> ImportRun::WithoutEvicted(std::vector<ComparedKey> unequal) {
+  if (std::ranges::count(unequal, KeyMatch::kExtra, &ComparedKey::match) == 0) return unequal;
+  KeyNames evicted;
+  copies_.FollowEvictions(&evicted);
+  std::erase_if(unequal, [&](const ComparedKey& key) {
+    return key.match == KeyMatch::kExtra && evicted.Contains(key.database, key.name);
+  });
+  return unequal;
+}
+
 // Tracking also reports keys that have expired or moved, and those of a shard's other databases.
 void ImportRun::FindLateWrite() {
   const std::vector<std::string> names = copies_.late_keys();
   KeyComparer comparer(source_, destination_, rate_, ComparerOptions());
+  std::vector<ComparedKey> unequal;
   const absl::Status compared =
       comparer.Compare(copies_.databases(), names, [&](absl::Span<const ComparedKey> keys, size_t) {
         for (const ComparedKey& key : keys) {
-          if (key.match != KeyMatch::kEqual) result_.late_write = key.name;
+          if (key.match != KeyMatch::kEqual) unequal.push_back(key);
         }
       });
+  for (const ComparedKey& key : WithoutEvicted(std::move(unequal))) result_.late_write = key.name;
   if (!compared.ok()) result_.late_write = names.front();
 }
 
@@ -235,8 +250,14 @@ absl::Status ImportRun::Verify() {
     Report();
   }
   if (!verified->ok()) return verified->status();
-  result_.late_write = (*verified)->late_write;
-  Differences& differences = result_.differences.emplace((*verified)->differences);
+  CopyVerifier::Result& proof = **verified;
+  Differences& differences = result_.differences.emplace();
+  differences.by_type_only = proof.by_type_only;
+  // A key that has only expired or moved is equal.
+  for (const ComparedKey& key : WithoutEvicted(std::move(proof.unequal))) {
+    if (IsDifference(key.match)) differences.Add(key);
+    if (proof.late.contains(key.name)) result_.late_write = key.name;
+  }
   if (result_.skips_libraries) return absl::OkStatus();
   return Retry([&] {
     const auto libraries = CompareLibraries(source_, destination_);

@@ -1,6 +1,7 @@
 #include "admin/import/shard_copies.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "admin/import/key_match.h"
 #include "admin/import/side_reader.h"
@@ -188,8 +189,20 @@ std::set<int> ShardCopies::databases() {
 }
 
 std::vector<std::string> ShardCopies::late_keys() {
-  absl::MutexLock lock(&shared_.mutex);
-  return {shared_.late_keys.begin(), shared_.late_keys.end()};
+  std::vector<std::string> names;
+  absl::MutexLock lock(&mutex_);
+  for (const std::unique_ptr<Worker>& worker : workers_)
+    std::ranges::move(worker->copy->LateKeys(), std::back_inserter(names));
+  return names;
+}
+
+void ShardCopies::FollowEvictions(KeyNames* evicted) {
+  std::vector<ShardCopy*> copies;
+  {
+    absl::MutexLock lock(&mutex_);
+    for (const std::unique_ptr<Worker>& worker : workers_) copies.push_back(worker->copy.get());
+  }
+  for (ShardCopy* copy : copies) copy->FollowEvictions(evicted).IgnoreError();
 }
 
 absl::Status ShardCopies::failure() {

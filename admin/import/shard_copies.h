@@ -46,8 +46,10 @@ class ShardCopies {
   // The first error of a copy.
   absl::Status failure();
   std::set<int> databases();
-  // Some of the names that the source has reported during Finish().
+  // Some of the names that the source has reported during Finish(). Call after Stop().
   std::vector<std::string> late_keys();
+  // As that of each ShardCopy. Call after Stop(). After an error, the keys stay differences.
+  void FollowEvictions(KeyNames* evicted);
   // False if a server has refused tracking.
   bool tracks() const { return tracks_; }
   const ImportShared& shared() const { return shared_; }

@@ -21,6 +21,7 @@ constexpr absl::Duration kKeyCountInterval = absl::Seconds(1);
 constexpr absl::Duration kOwnerInterval = absl::Seconds(10);  // Each reading asks all nodes.
 // In a smaller batch, the round trips would dominate the time per key.
 constexpr size_t kTimedKeysMin = 64;
+constexpr int kDropReadingsMax = 10;
 
 absl::Status SourceLostKeys(const HostPort& server, const std::string& event) {
   return absl::DataLossError(absl::StrCat(
@@ -79,6 +80,7 @@ absl::StatusOr<bool> ShardCopy::Reopen(absl::Status error) {
       restarted_ = restarted_ || !same_id || source_->run_id().empty();
     }
     source_ = *std::move(source);
+    drops_at_end_.reset();
     owner_read_at_ = absl::InfinitePast();
     CopySlots(own, nullptr);
     return true;
@@ -157,8 +159,63 @@ absl::Status ShardCopy::Follow() {
   return absl::OkStatus();
 }
 
+absl::StatusOr<std::pair<Source::Drops, Source::Drops>> ShardCopy::NoteChangedWithDrops() {
+  absl::StatusOr<Source::Drops> drops = source_->CountDrops();
+  for (int readings = 1; drops.ok(); ++readings) {
+    const Source::Drops before = *drops;
+    if (absl::Status noted = NoteChanged(absl::InfiniteDuration()); !noted.ok()) return noted;
+    drops = source_->CountDrops();
+    if (drops.ok() && (*drops == before || readings == kDropReadingsMax))
+      return std::pair(before, *drops);
+  }
+  return drops.status();
+}
+
+std::vector<std::string> ShardCopy::LateKeys() const {
+  std::vector<std::string> names;
+  names.reserve(late_reports_.size());
+  for (const auto& [name, reports] : late_reports_) names.push_back(name);
+  return names;
+}
+
+// Tracking reports an eviction like a DEL, so only the server's counters tell them apart.
+absl::Status ShardCopy::FollowEvictions(KeyNames* evicted) {
+  if (!drops_at_end_.has_value() || source_->broken()) return absl::OkStatus();
+  const auto drops = NoteChangedWithDrops();
+  if (!drops.ok()) return drops.status();
+  const Source::Drops now = drops->second;
+  const Source::Drops then = drops_at_end_.value_or(now);
+  if (now.evicted <= then.evicted || now.expired < then.expired) return absl::OkStatus();
+  const absl::StatusOr<std::set<int>> databases = Databases();
+  if (!databases.ok()) return databases.status();
+  const std::vector<std::string> names = LateKeys();
+  std::map<int, std::vector<KeyState>> gone;
+  absl::flat_hash_set<std::string> counted;
+  uint64_t reports = 0;
+  for (const int database : *databases) {
+    for (size_t i = 0; i < names.size(); i += batch_.keys()) {
+      auto read =
+          source_->Take(database, absl::MakeSpan(names).subspan(i, batch_.keys()), /*asks=*/false);
+      if (!read.ok()) return read.status();
+      for (KeyState& state : read->states) {
+        if (!state.payload.empty()) continue;
+        if (counted.insert(state.key).second) reports += late_reports_.at(state.key);
+        if (!shared_.IsSpared(database, state.key)) gone[database].push_back(std::move(state));
+      }
+    }
+  }
+  if (reports > now.evicted - then.evicted + now.expired - then.expired) return absl::OkStatus();
+  for (const auto& [database, states] : gone) {
+    if (absl::Status removed = writer_.Write(states, {}); !removed.ok()) return removed;
+    for (const KeyState& state : states) evicted->Add(database, state.key);
+  }
+  return absl::OkStatus();
+}
+
 absl::Status ShardCopy::NoteLastChanges() {
-  if (absl::Status noted = NoteChanged(absl::InfiniteDuration()); !noted.ok()) return noted;
+  const auto drops = NoteChangedWithDrops();
+  if (!drops.ok()) return drops.status();
+  drops_at_end_ = drops->first;
   noted_all_ = true;
   for (std::string& name : pacer_.TakeAll()) changed_.insert(std::move(name));
   for (const auto& [key, time] : streams_) changed_.insert(key.second);
@@ -171,11 +228,10 @@ absl::Status ShardCopy::NoteChanged(absl::Duration wait) {
   if (!changes.ok()) return changes.status();
   if (noted_all_) {
     // The end would never come if it copied these too.
-    absl::MutexLock lock(&shared_.mutex);
     for (std::string& name : changes->names) {
-      if (shared_.late_keys.size() < ImportShared::kLateKeysMax)
-        shared_.late_keys.insert(std::move(name));
+      if (late_reports_.size() < kLateKeysMax) ++late_reports_[std::move(name)];
     }
+    if (changes->all || late_reports_.size() == kLateKeysMax) drops_at_end_.reset();
   } else {
     for (std::string& name : changes->names) NoteKey(std::move(name));
   }

@@ -46,7 +46,6 @@ struct CopyRules {
 // What the copies of one import share. The plain fields are set before any copy runs.
 struct ImportShared {
   static constexpr size_t kBusyKeysMax = 20;
-  static constexpr size_t kLateKeysMax = 10'000;
 
   // True if the key is the destination's own, and must stay.
   bool IsSpared(int database, const std::string& name) const {
@@ -77,7 +76,6 @@ struct ImportShared {
   // Those that had keys at some time. One that is empty by now may have lost its last key.
   std::set<int> databases ABSL_GUARDED_BY(mutex);
   std::set<std::string> busy_keys ABSL_GUARDED_BY(mutex);  // A Pacer has delayed them.
-  std::set<std::string> late_keys ABSL_GUARDED_BY(mutex);  // Reported after the end began.
 };
 
 // The work that a copy has left.
@@ -122,9 +120,17 @@ class ShardCopy {
   bool finished(int round) const { return ended_ || finished_round_ >= round; }
   bool ended() const { return ended_; }
 
+  // REQUIRES for these two: Run() has returned.
+  // Some of the names that the server has reported after the end began.
+  std::vector<std::string> LateKeys() const;
+  // Removes from the destination the keys that the server has evicted since then, and adds them to
+  // *evicted. Removes none if more keys are gone than the server has evicted or expired.
+  absl::Status FollowEvictions(KeyNames* evicted);
+
  private:
   // The copy fails if it loses its connection so often without catching up in between.
   static constexpr int kLossesMax = 10;
+  static constexpr size_t kLateKeysMax = 100'000;
 
   struct SlotsToCopy {
     slots::SlotSet slots;
@@ -144,6 +150,9 @@ class ShardCopy {
   absl::StatusOr<bool> IsReplaced();
   // An infinite `wait` notes all changes until now.
   absl::Status NoteChanged(absl::Duration wait);
+  // Notes all changes until now, and returns the server's drops before and after that. It repeats
+  // this a few times until both are equal, and so count exactly the drops that are noted.
+  absl::StatusOr<std::pair<Source::Drops, Source::Drops>> NoteChangedWithDrops();
   absl::Status OnAllChanged();
   void NoteKey(std::string name);
   // Adds the keys that the end must copy to changed_.
@@ -187,7 +196,9 @@ class ShardCopy {
   absl::Duration time_per_key_;
   absl::Time copied_until_ = now_();  // Apart from the keys in pacer_.
   absl::Time published_at_ = absl::InfinitePast();
-  bool noted_all_ = false;  // Of the first round of the end.
+  bool noted_all_ = false;                                   // Of the first round of the end.
+  absl::flat_hash_map<std::string, uint64_t> late_reports_;  // Since then, by name.
+  std::optional<Source::Drops> drops_at_end_;  // Absent if late_reports_ is incomplete.
 
   std::vector<std::string> unserved_;  // No server has answered for these keys.
   std::optional<absl::Time> unserved_since_;

@@ -183,6 +183,13 @@ absl::StatusOr<uint64_t> Source::CountKeys() {
   return static_cast<uint64_t>(keys->integer);
 }
 
+absl::StatusOr<Source::Drops> Source::CountDrops() {
+  const absl::StatusOr<node::ReplyValue> info = data_.Ask({"INFO", "stats"});
+  if (!info.ok()) return info.status();
+  const InfoFields fields = ParseInfoFields(info->text);
+  return Drops{InfoNumber(fields, "evicted_keys"), InfoNumber(fields, "expired_keys")};
+}
+
 absl::StatusOr<OwnerProcess> Source::Owner() {
   const absl::StatusOr<node::ReplyValue> info = data_.Require({"INFO", "persistence", "cpu"});
   if (!info.ok()) return info.status();

@@ -53,6 +53,13 @@ class Source {
     std::vector<KeyState> states;
     std::vector<Elsewhere> elsewhere;
   };
+  // The numbers of keys that the server has removed by itself.
+  struct Drops {
+    uint64_t evicted = 0;
+    uint64_t expired = 0;
+
+    bool operator==(const Drops&) const = default;
+  };
   enum class Tracking : uint8_t { kNone, kIfAllowed, kRequired };
   struct Options {
     OpenConnection open;
@@ -78,6 +85,8 @@ class Source {
   absl::StatusOr<std::vector<int>> Databases();
   // In all of them.
   absl::StatusOr<uint64_t> CountKeys();
+  // Zero if the server hides its statistics.
+  absl::StatusOr<Drops> CountDrops();
   absl::StatusOr<bool> IsReplica();
   // REQUIRES: the source is a whole database, and CountKeys() has selected it.
   absl::StatusOr<OwnerProcess> Owner();
