@@ -48,6 +48,8 @@ int RunImportFile(const Invocation& cli, const ImportArguments& args) {
   if (!done.ok()) return FailCopy(cli, done.status());
   if (done->evicted > 0)
     cli.environment.err(absl::StrCat("Warning: ", DescribeEvictions(done->evicted), ".\n"));
+  for (const std::string& warning : done->replica_warnings)
+    cli.environment.err(absl::StrCat("Warning: ", warning, "\n"));
   cli.environment.out(
       cli.json ? absl::StrFormat("{\"copied\": %d, \"expired\": %d}\n", done->copied, done->expired)
                : absl::StrFormat("Copied %d keys from %s, and left out %d that had expired.\n",

@@ -16,6 +16,10 @@
 namespace slotmesh::admin {
 namespace {
 
+constexpr char kOmitsWholeDatabases[] =
+    "Warning: the cluster's whole databases have keys, and are left out. For them, run the command "
+    "again with a single port.";
+
 Json DifferencesJson(const Differences& found) {
   Json keys = Json::array();
   for (const ComparedKey& key : found.examples) {
@@ -64,6 +68,8 @@ std::vector<std::string> DoubtsAboutImport(const ImportResult& result) {
                      PrintableText(*result.late_write),
                      "\". The destination lacks these writes. Stop all writers, and copy again."));
   }
+  if (!result.source_link.ok())
+    doubts.push_back(absl::StrCat("Warning: ", result.source_link.message(), "."));
   if (!result.tracked) {
     doubts.emplace_back(
         "Warning: the source refuses CLIENT TRACKING, so changes were not followed. The copy is "
@@ -75,6 +81,8 @@ std::vector<std::string> DoubtsAboutImport(const ImportResult& result) {
 std::vector<std::string> NotesAboutImport(const ImportOptions& options,
                                           const ImportResult& result) {
   std::vector<std::string> notes;
+  if (result.omits_whole_databases) notes.emplace_back(kOmitsWholeDatabases);
+  for (const std::string& warning : result.replica_warnings) notes.push_back("Warning: " + warning);
   if (result.copied_plainly > 0) {
     notes.push_back(absl::StrCat(result.copied_plainly,
                                  " values have a newer encoding and were read with ordinary "
@@ -155,6 +163,7 @@ int ReportImport(const Invocation& cli, const ImportOptions& options, const Impo
 int ReportComparison(const Invocation& cli, const SidesCompared& result) {
   const Differences& found = result.differences;
   std::vector<std::string> notes;
+  if (result.omits_whole_databases) notes.emplace_back(kOmitsWholeDatabases);
   AddModuleValuesNote(found, &notes);
   if (result.skips_libraries)
     notes.emplace_back("No function library was compared: a user lacks the right +function|list.");

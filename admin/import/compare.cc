@@ -8,6 +8,7 @@
 
 #include "admin/import/identity.h"
 #include "admin/import/library_copy.h"
+#include "admin/import/side_checks.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -124,6 +125,7 @@ absl::StatusOr<SidesCompared> CompareSides(CopySide source, CopySide destination
     if (!libraries.ok()) return libraries.status();
     result.differences.libraries = *std::move(libraries);
   }
+  result.omits_whole_databases = OmitsWholeDatabases(source) || OmitsWholeDatabases(destination);
   result.users = LackingNames(source, destination, {"ACL", "USERS"});
   result.modules = LackingNames(source, destination, {"MODULE", "LIST"});
   for (const char* built_in : {"lua", "vectorset"}) result.modules.erase(built_in);

@@ -29,6 +29,7 @@ struct SidesCompared {
   uint64_t keys = 0;
   Differences differences;
   bool skips_libraries = false;  // A side denies their list.
+  bool omits_whole_databases = false;
   // What the destination lacks besides data. Empty if a side denies the list.
   std::set<std::string> users;
   std::set<std::string> modules;

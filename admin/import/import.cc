@@ -13,6 +13,7 @@
 #include "admin/import/import_plan.h"
 #include "admin/import/library_copy.h"
 #include "admin/import/shard_copies.h"
+#include "admin/import/side_checks.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -72,6 +73,7 @@ absl::Status ImportRun::Begin() {
   absl::Status ready = source_.Refresh(/*probes=*/true);
   if (ready.ok()) ready = CheckApart(source_, destination_, env_.now());
   if (ready.ok() && options_.verify && !options_.once) ready = CheckDestinationTracks();
+  if (ready.ok() && options_.verify) ready = CheckSourceLink(source_);
   if (!ready.ok()) return ready;
   guard_.Announce();
   if (absl::Status alone = guard_.Check(); !alone.ok()) return alone;
@@ -213,7 +215,12 @@ absl::Status ImportRun::End() {
   } else {
     FindLateWrite();
   }
-  return done.ok() ? CheckEvictions() : done;
+  if (done.ok()) done = CheckEvictions();
+  if (!done.ok()) return done;
+  result_.source_link = CheckSourceLink(source_);
+  result_.omits_whole_databases = OmitsWholeDatabases(source_);
+  result_.replica_warnings = AwaitReplicas(destination_, copies_.databases(), env_);
+  return options_.verify ? result_.source_link : absl::OkStatus();
 }
 
 std::vector<ComparedKey> ImportRun::WithoutEvicted(std::vector<ComparedKey> unequal) {

@@ -10,6 +10,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
@@ -72,6 +73,9 @@ struct ImportResult {
   std::set<std::string> disputed_libraries;
   bool skips_libraries = false;            // The source has denied their list from the start.
   std::optional<Differences> differences;  // With `verify`.
+  absl::Status source_link;  // Of CheckSourceLink(). With `verify`, an error fails the import.
+  std::vector<std::string> replica_warnings;
+  bool omits_whole_databases = false;
 };
 
 // Calls `go_on` several times a second. When it returns false, the writers should have stopped, and

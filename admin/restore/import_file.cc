@@ -5,6 +5,7 @@
 #include "absl/time/time.h"
 #include "admin/import/evictions.h"
 #include "admin/import/library_copy.h"
+#include "admin/import/side_checks.h"
 #include "admin/restore/key_batches.h"
 #include "admin/restore/rdb_source.h"
 #include "admin/session/advice.h"
@@ -36,7 +37,7 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   absl::Status done = writer.CheckRoom(databases, replace);
   if (done.ok()) done = LibraryCopy(cluster, replace).Sync(notes->libraries);
   if (!done.ok()) return done;
-  const absl::StatusOr<CopySide> destination = CopySide::Open(cluster.member, cluster.open);
+  absl::StatusOr<CopySide> destination = CopySide::Open(cluster.member, cluster.open);
   if (!destination.ok()) return destination.status();
   EvictionWatch evictions;
   evictions.Poll(*destination, databases);
@@ -48,6 +49,8 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   if (done.ok()) done = batches.Flush();
   if (!done.ok()) return done;
   counts.evicted = evictions.Poll(*destination, databases);
+  destination->Refresh(/*probes=*/false).IgnoreError();
+  counts.replica_warnings = AwaitReplicas(*destination, databases, {cluster.now, cluster.sleep});
   return counts;
 }
 

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
@@ -20,6 +21,7 @@ struct ImportedFile {
   uint64_t copied = 0;
   uint64_t expired = 0;  // Keys that were left out.
   uint64_t evicted = 0;  // By the destination.
+  std::vector<std::string> replica_warnings;
 };
 
 // Calls `go_on` after each batch, and returns CANCELLED if that is false. Other errors name the

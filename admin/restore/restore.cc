@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "admin/import/side_checks.h"
 #include "admin/restore/large_value.h"
 #include "admin/restore/memory_settings.h"
 #include "admin/restore/module_requirements.h"
@@ -50,6 +51,7 @@ class Restorer {
   absl::Status PlanTheRest();
   absl::Status WriteKeys(KeyBatches::GoOn go_on);
   void WarnOfEvictions(const std::map<std::string, uint64_t>& before);
+  void WarnOfReplicas(const std::set<int>& databases);
 
   SavedKeys& keys_;
   const backup::ClusterRecord& record_;
@@ -208,14 +210,28 @@ void Restorer::WarnOfEvictions(const std::map<std::string, uint64_t>& before) {
   }
 }
 
+void Restorer::WarnOfReplicas(const std::set<int>& databases) {
+  const ClusterWriter::Environment& cluster = target_.cluster();
+  // The member that the user has named may have failed meanwhile.
+  for (const HostPort& primary : target_.writer().Primaries().value_or(std::vector<HostPort>())) {
+    const absl::StatusOr<CopySide> destination = CopySide::Open(primary, cluster.open);
+    if (!destination.ok()) continue;
+    std::ranges::move(AwaitReplicas(*destination, databases, {cluster.now, cluster.sleep}),
+                      std::back_inserter(report_.warnings));
+    return;
+  }
+}
+
 absl::Status Restorer::WriteKeys(KeyBatches::GoOn go_on) {
   KeyBatches batches(target_.writer(), options_.replace ? WriteAction::kReplace : WriteAction::kAdd,
                      report_.restored, go_on);
   batches.set_sends_text();
   const std::map<std::string, uint64_t> evicted = target_.CountEvictions();
+  std::set<int> databases;
   absl::Status status = keys_.ForEach([&](const SavedKeys::Key& key) {
     const std::optional<Place> place = PlaceOf(key);
     if (!place.has_value()) return absl::OkStatus();
+    databases.insert(place->database);
     const absl::Status switched = batches.SwitchTo(place->writer);
     return switched.ok() ? batches.Add(place->database, key.entry, key.hash_slot) : switched;
   });
@@ -223,6 +239,7 @@ absl::Status Restorer::WriteKeys(KeyBatches::GoOn go_on) {
   report_.existing = batches.existing();
   report_.restored -= report_.existing;
   if (status.ok()) WarnOfEvictions(evicted);
+  if (status.ok()) WarnOfReplicas(databases);
   return status;
 }
 
