@@ -125,7 +125,9 @@ std::string ImportProgressLine(const ImportProgress& progress) {
       return absl::StrFormat("differing: %s, such as \"%s\"", Counted(progress.differing, "key"),
                              absl::CHexEscape(progress.differing_key));
     case ImportProgress::Proof::kReady:
-      return "ready for the switch: " + backlog;
+      if (!progress.stalled) return "ready for the switch: " + backlog;
+      return absl::StrFormat("waiting for a slow or silent server: at least %d behind by %.1f s",
+                             progress.behind, absl::ToDoubleSeconds(progress.lag));
     case ImportProgress::Proof::kNone:
       break;
   }

@@ -89,7 +89,7 @@ absl::StatusOr<std::set<int>> CopySide::Databases() const {
 bool CopySide::HasReplaced(const HostPort& server) const {
   if (kind_ != Kind::kCluster) return false;
   SourceMap map = map_;
-  return map.Refresh().ok() && !map.shards().contains(ToText(server));
+  return map.Refresh(/*silent=*/{ToText(server)}).ok() && !map.shards().contains(ToText(server));
 }
 
 }  // namespace slotmesh::admin

@@ -94,6 +94,7 @@ absl::Status CopyVerifier::FollowOnce() {
   {
     absl::MutexLock lock(&mutex_);
     progress_.suspects = summary;
+    progress_.caught_up_at = env_.now();
     progress_.complete = unknown_.empty() && summary.undecided == 0 && !catches_up;
     if (copy_repairs_) return absl::OkStatus();
     copied = copied_;
@@ -118,6 +119,7 @@ absl::Status CopyVerifier::CatchUp() {
   const bool probes = late_.has_value();
   absl::Status done = source_.CatchUp(probes, &databases_);
   done.Update(destination_.CatchUp(probes, &databases_));
+  comparer_.SetSides(source_.side(), destination_.side());
   TakeChanges();
   return done;
 }

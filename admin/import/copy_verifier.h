@@ -37,6 +37,7 @@ class CopyVerifier {
     uint64_t compared = 0;  // In the current or last walk.
     bool complete = false;  // Each key is equal, differs, or has changed a moment ago.
     Suspects::Summary suspects;
+    absl::Time caught_up_at = absl::InfiniteFuture();  // The last round has heard both sides then.
   };
   struct Result {
     std::vector<ComparedKey> unequal;

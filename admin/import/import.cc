@@ -1,7 +1,9 @@
 #include "admin/import/import.h"
 
 #include <algorithm>
+#include <atomic>
 #include <memory>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -21,6 +23,7 @@ namespace {
 constexpr absl::Duration kReportInterval = absl::Milliseconds(100);
 constexpr absl::Duration kLayoutInterval = absl::Seconds(1);
 constexpr absl::Duration kUpkeepInterval = absl::Seconds(5);  // Each upkeep reads all libraries.
+constexpr absl::Duration kStallTime = absl::Seconds(5);
 
 class ImportRun {
  public:
@@ -43,6 +46,8 @@ class ImportRun {
   void StartVerifier();
   // False if the import should end.
   bool Report();
+  // Follows the layout, and does the upkeep, if they are due. May run beside Report().
+  absl::Status Maintain();
   absl::Status Upkeep();
   absl::Status SyncLibraries();
   absl::Status CheckEvictions();
@@ -65,6 +70,8 @@ class ImportRun {
   EvictionWatch evictions_;
   ShardCopies copies_{options_, source_, rate_};
   std::unique_ptr<CopyVerifier> verifier_;  // From the end of the first copy on.
+  absl::Time layout_at_ = env_.now();
+  absl::Time upkeep_at_ = layout_at_;
   ImportProgress progress_;
   ImportResult result_;
 };
@@ -101,24 +108,35 @@ absl::Status ImportRun::CheckDestinationTracks() const {
 absl::Status ImportRun::Follow() {
   bool goes_on = go_on_(progress_);
   copies_.Run();
-  absl::Time layout_at = env_.now();
-  absl::Time upkeep_at = layout_at;
   absl::Status status;
   while (goes_on && status.ok()) {
-    env_.sleep(kReportInterval);
-    if (env_.now() - layout_at >= kLayoutInterval) {
-      status.Update(copies_.FollowLayout().status());
-      layout_at = env_.now();
-    }
-    if (env_.now() - upkeep_at >= kUpkeepInterval) {
-      status.Update(Upkeep());
-      upkeep_at = env_.now();
-    }
-    goes_on = Report();
+    // A silent server blocks the maintenance, and the progress must show that.
+    std::atomic<bool> maintained = false;
+    std::thread maintenance([&] {
+      status = Maintain();
+      maintained = true;
+    });
+    do {
+      env_.sleep(kReportInterval);
+      goes_on = Report() && goes_on;
+      progress_.ending = !goes_on;
+    } while (!maintained);
+    maintenance.join();
+    if (options_.verify && progress_.copying == 0) StartVerifier();
     status.Update(copies_.failure());
     const auto verified = verifier_ == nullptr ? std::nullopt : verifier_->result();
     if (verified.has_value()) status.Update(verified->status());
   }
+  return status;
+}
+
+absl::Status ImportRun::Maintain() {
+  if (env_.now() - layout_at_ < kLayoutInterval) return absl::OkStatus();
+  absl::Status status = copies_.FollowLayout().status();
+  layout_at_ = env_.now();
+  if (layout_at_ - upkeep_at_ < kUpkeepInterval) return status;
+  status.Update(Upkeep());
+  upkeep_at_ = env_.now();
   return status;
 }
 
@@ -137,10 +155,12 @@ void ImportRun::StartVerifier() {
 bool ImportRun::Report() {
   using Proof = ImportProgress::Proof;
   const CopyBacklog backlog = copies_.Report(&progress_);
-  if (options_.verify && progress_.copying == 0) StartVerifier();
+  absl::Time round_at = backlog.copied.small_keys;
+  if (options_.verify) progress_.proof = Proof::kComparing;
   if (verifier_ != nullptr) {
     verifier_->OnCopyProgress(backlog.copied, /*repairs=*/progress_.copying > 0);
     const CopyVerifier::Progress proof = verifier_->progress();
+    round_at = std::min(round_at, proof.caught_up_at);
     progress_.compared = proof.compared;
     progress_.differing = proof.suspects.differing;
     progress_.differing_key = proof.suspects.example;
@@ -151,6 +171,8 @@ bool ImportRun::Report() {
     progress_.time_to_end +=
         CopyVerifier::kListenTime + backlog.time_to_end + backlog.time_per_key * proof.suspects.all;
   }
+  progress_.stalled = env_.now() - round_at > kStallTime;
+  if (progress_.stalled) progress_.lag = std::max(progress_.lag, env_.now() - round_at);
   const bool complete = progress_.copying == 0 && progress_.proof != Proof::kComparing;
   return go_on_(progress_) && !(options_.once && complete);
 }

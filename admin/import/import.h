@@ -50,6 +50,7 @@ struct ImportProgress {
   uint64_t behind = 0;   // Known to have changed and not copied yet.
   int copying = 0;       // Primaries of the source whose keys have not all been copied once.
   bool ending = false;
+  bool stalled = false;             // The copy or the verifier has made no round for `lag`.
   absl::Duration lag;               // The age of the oldest change that is not copied.
   absl::Duration time_to_end;       // An estimate, if the writers stopped now.
   std::set<std::string> busy_keys;  // Some of the large keys whose copies are paced.

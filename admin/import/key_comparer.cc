@@ -22,6 +22,13 @@ KeyComparer::KeyComparer(const CopySide& source, const CopySide& destination, Re
     lanes_.emplace_back(source, destination, options_.environment);
 }
 
+void KeyComparer::SetSides(const CopySide& source, const CopySide& destination) {
+  for (Lane& lane : lanes_) {
+    lane.source.set_side(source);
+    lane.destination.set_side(destination);
+  }
+}
+
 // A temporary key of a large value is being written, or expires soon.
 bool KeyComparer::IsSpared(int database, const std::string& name) const {
   return name.starts_with(kPartialKeyPrefix) || options_.is_spared(database, name);

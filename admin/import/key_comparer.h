@@ -56,6 +56,9 @@ class KeyComparer {
   // Borrows `rate`, which limits the reads of the source.
   KeyComparer(const CopySide& source, const CopySide& destination, ReadRate& rate, Options options);
 
+  // Gives newer layouts, so that no read waits for a server that has been replaced.
+  void SetSides(const CopySide& source, const CopySide& destination);
+
   // Compares the keys that either side lists. It may miss the keys of slots that move meanwhile.
   absl::Status CompareAll(const Walk& walk, Sink sink);
   // Compares the keys of these names in each of the databases.

@@ -48,6 +48,8 @@ class SideReader {
   SideReader(const SideReader&) = delete;
   SideReader& operator=(const SideReader&) = delete;
 
+  void set_side(const CopySide& side) { side_ = side; }
+
   // Returns one reading for each name, in order. UNAVAILABLE after kSidePatience.
   absl::StatusOr<std::vector<KeyReading>> Read(int database, absl::Span<const std::string> names);
   // As Source::Scan(). It does not retry, because a cursor is valid for one process only.

@@ -55,12 +55,27 @@ absl::StatusOr<SourceMap::Word> SourceMap::Ask(const HostPort& server) const {
   return word;
 }
 
-absl::Status SourceMap::Refresh() {
-  std::vector<HostPort> known = {seed_};
+// A failover may end during the wait for a silent primary, so the others are then asked again.
+absl::Status SourceMap::Refresh(std::set<std::string> silent) {
+  const size_t before = silent.size();
+  const absl::Status surveyed = Survey(&silent);
+  return surveyed.ok() && silent.size() > before ? Survey(&silent) : surveyed;
+}
+
+absl::Status SourceMap::Survey(std::set<std::string>* silent) {
+  std::vector<HostPort> known = {responder_, seed_};
   for (const auto& [name, shard] : shards_) known.push_back(shard.server);
   known.insert(known.end(), replicas_.begin(), replicas_.end());
   absl::StatusOr<Word> first = absl::UnavailableError("");
-  for (size_t i = 0; i < known.size() && !first.ok(); ++i) first = Ask(known[i]);
+  for (const HostPort& server : known) {
+    if (silent->contains(ToText(server))) continue;
+    first = Ask(server);
+    if (first.ok()) {
+      responder_ = server;
+      break;
+    }
+    silent->insert(ToText(server));
+  }
   if (!first.ok()) return first.status();
   if (!first->routes.replicas.empty()) replicas_ = first->routes.replicas;
   std::map<std::string, Word> words;
@@ -69,9 +84,13 @@ absl::Status SourceMap::Refresh() {
   while (!unasked.empty() && words.size() < slots::kSlotCount) {
     const HostPort server = unasked.back();
     unasked.pop_back();
-    if (!servers.emplace(ToText(server), server).second) continue;
+    if (!servers.emplace(ToText(server), server).second || silent->contains(ToText(server)))
+      continue;
     absl::StatusOr<Word> word = Ask(server);
-    if (!word.ok()) continue;  // Its slots are its own until another one says that it has them.
+    if (!word.ok()) {  // Its slots are its own until another one says that it has them.
+      silent->insert(ToText(server));
+      continue;
+    }
     for (const HostPort& other : word->routes.primaries) unasked.push_back(other);
     words.emplace(ToText(server), *std::move(word));
   }

@@ -6,6 +6,7 @@
 #define SLOTMESH_ADMIN_IMPORT_SOURCE_MAP_H_
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,8 +28,8 @@ class SourceMap {
   // `seed`: any server of the cluster.
   SourceMap(HostPort seed, OpenConnection open) : seed_(std::move(seed)), open_(std::move(open)) {}
 
-  // Asks all primaries. UNAVAILABLE if no server that is known answers.
-  absl::Status Refresh();
+  // Asks all primaries except those in `silent`. UNAVAILABLE if no server that is known answers.
+  absl::Status Refresh(std::set<std::string> silent = {});
   // By their addresses as text.
   const std::map<std::string, Shard>& shards() const { return shards_; }
 
@@ -40,9 +41,12 @@ class SourceMap {
     std::vector<std::pair<slots::Slot, HostPort>> leaving;
   };
   absl::StatusOr<Word> Ask(const HostPort& server) const;
+  // Adds the servers that do not answer to *silent.
+  absl::Status Survey(std::set<std::string>* silent);
 
-  const HostPort seed_;
-  const OpenConnection open_;
+  HostPort seed_;
+  HostPort responder_ = seed_;  // The first server that has answered the last time.
+  OpenConnection open_;
   std::map<std::string, Shard> shards_;
   std::vector<HostPort> replicas_;  // They are asked if no primary answers.
 };

@@ -23,7 +23,8 @@ absl::Status ClusterWriter::Find() {
     routes_ = Routes{.primaries = {env_.member}, .owner = {}};
     return absl::OkStatus();
   }
-  std::vector<HostPort> members = {env_.member};
+  std::vector<HostPort> members = {responder_};
+  if (ToText(responder_) != ToText(env_.member)) members.push_back(env_.member);
   if (routes_) {
     members.insert(members.end(), routes_->primaries.begin(), routes_->primaries.end());
     members.insert(members.end(), routes_->replicas.begin(), routes_->replicas.end());
@@ -37,6 +38,7 @@ absl::Status ClusterWriter::Find() {
     last = routes.status();
     if (!routes.ok()) continue;
     routes_ = *std::move(routes);
+    responder_ = member;
     return absl::OkStatus();
   }
   return last;
