@@ -54,6 +54,10 @@ bool BatchEncoder::NextPart(std::string* part) {
   while (!rest_.empty() && part->size() < kPartBytes) {
     const Keys run = rest_.first(action_ == WriteAction::kLookUp ? 1 : RunLength(rest_));
     rest_.remove_prefix(run.size());
+    if (run.front()->importer.has_value()) {
+      node::AppendRequest(*part, {"ASKING"});
+      requests_.emplace_back();
+    }
     requests_.push_back(run);
     if (run.size() > 1) {
       AppendRun(run, action_, part);

@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,6 +30,7 @@ struct PendingKey {
   bool goes_alone = false;      // The server has refused a request that it shared with others.
   bool may_be_written = false;  // kAdd has sent it, and got no confirmation.
   bool done = false;
+  std::optional<HostPort> importer = {};  // An ASK has named it for the next attempt.
 };
 
 class BatchEncoder {
@@ -44,7 +46,7 @@ class BatchEncoder {
 
   // Replaces *part with the next requests, up to the one that reaches kPartBytes. False at the end.
   bool NextPart(std::string* part);
-  // The keys of each request so far, in the order of the replies.
+  // The keys of each request so far, in the order of the replies. ASKING has none.
   const std::vector<Keys>& requests() const { return requests_; }
 
  private:

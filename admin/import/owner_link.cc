@@ -152,6 +152,7 @@ absl::Status OwnerLink::Receive(const WriteOptions& options, std::string* why) {
   for (const BatchEncoder::Keys keys : std::exchange(unanswered_, {})) {
     const absl::StatusOr<node::ReplyValue> reply = client_->Next();
     if (!reply.ok()) return reply.status();
+    if (keys.empty()) continue;
     const bool transient = reply->is_error() && IsTransientError(reply->text);
     if (transient) {
       *why = reply->text;
@@ -163,14 +164,20 @@ absl::Status OwnerLink::Receive(const WriteOptions& options, std::string* why) {
           !reply->is_error() && (options.action == WriteAction::kReplace || reply->integer == 1);
       for (PendingKey* key : keys) key->goes_alone = !taken;
       if (taken) written.insert(written.end(), keys.begin(), keys.end());
-    } else if (!transient) {
+    } else if (transient) {
+      PendingKey& key = *keys.front();
+      key.importer =
+          reply->text.starts_with("ASK ") ? ServerIn(reply->text, address_) : std::nullopt;
+      key.goes_alone = key.goes_alone || key.importer.has_value();
+    } else {
       const absl::StatusOr<bool> taken = Judge(*reply, *keys.front(), options);
       if (!taken.ok()) refused = taken.status();
       if (taken.value_or(false)) written.push_back(keys.front());
     }
   }
   if (!refused.ok() || written.empty()) return refused;
-  absl::Status confirmed = Confirm(written.back()->state->key);
+  absl::Status confirmed =
+      Confirm(written.back()->state->key, written.back()->importer.has_value());
   for (PendingKey* key : written) key->done = confirmed.ok();
   return confirmed;
 }
@@ -212,7 +219,7 @@ absl::StatusOr<RequestLimit> OwnerLink::Limit() {
   return limit_.emplace(room < limit.bytes ? RequestLimit{room, kBuffer} : limit);
 }
 
-absl::Status OwnerLink::Confirm(const std::string& key) {
+absl::Status OwnerLink::Confirm(const std::string& key, bool asks) {
   using Step = Confirmation::Step;
   absl::StatusOr<node::ReplyValue> reply;
   for (Step step = confirmation_.Begin(now_());; step = confirmation_.OnReply(now_(), *reply)) {
@@ -224,7 +231,8 @@ absl::Status OwnerLink::Confirm(const std::string& key) {
         reply = client_->Ask({"WAIT", "1", kWaitMillis});
         break;
       case Step::kCheckOwner:
-        reply = AskEmptyWrite(*client_, key);
+        if (asks) reply = client_->Ask({"ASKING"});
+        if (reply.ok()) reply = AskEmptyWrite(*client_, key);
         break;
       case Step::kSwapConnections:
         std::swap(client_, probe_);

@@ -77,8 +77,8 @@ class OwnerLink {
   // write as done.
   absl::StatusOr<bool> Judge(const node::ReplyValue& reply, PendingKey& key,
                              const WriteOptions& options) const;
-  // `key` is any that the batch has written.
-  absl::Status Confirm(const std::string& key);
+  // `key` is any that the batch has written. `asks`: it needs ASKING.
+  absl::Status Confirm(const std::string& key, bool asks = false);
 
   const WriteTarget target_;
   const HostPort address_;

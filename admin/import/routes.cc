@@ -70,4 +70,12 @@ absl::StatusOr<Routes> ReadRoutes(RespClient& client, const HostPort& asked) {
                                                      : " knows nobody who has slots"));
 }
 
+std::optional<HostPort> ServerIn(const std::string& error, const HostPort& asked) {
+  if (!error.starts_with("MOVED ") && !error.starts_with("ASK ")) return std::nullopt;
+  const size_t at = error.rfind(' ') + 1;
+  const std::string host = absl::StartsWith(error.substr(at), ":") ? asked.host : "";
+  const absl::StatusOr<HostPort> server = ParseHostPort(host + error.substr(at));
+  return server.ok() ? std::optional(*server) : std::nullopt;
+}
+
 }  // namespace slotmesh::admin

@@ -3,6 +3,8 @@
 #define SLOTMESH_ADMIN_IMPORT_ROUTES_H_
 
 #include <array>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -22,6 +24,9 @@ struct Routes {
 
 // Asks the server at `asked`, to which `client` leads. One that is in no cluster has all slots.
 absl::StatusOr<Routes> ReadRoutes(RespClient& client, const HostPort& asked);
+
+// The server in a MOVED or ASK reply of `asked`. Absent for another error.
+std::optional<HostPort> ServerIn(const std::string& error, const HostPort& asked);
 
 }  // namespace slotmesh::admin
 

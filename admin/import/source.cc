@@ -37,15 +37,6 @@ bool SaysChanged(std::string_view error) {
          error.starts_with("ERR no such key");
 }
 
-// Of "MOVED 3999 10.0.0.1:6381" and its like; without a host it is that of the server that says so.
-std::optional<HostPort> ServerIn(const std::string& error, const HostPort& asked) {
-  if (!error.starts_with("MOVED ") && !error.starts_with("ASK ")) return std::nullopt;
-  const size_t at = error.rfind(' ') + 1;
-  const std::string host = absl::StartsWith(error.substr(at), ":") ? asked.host : "";
-  const absl::StatusOr<HostPort> server = ParseHostPort(host + error.substr(at));
-  return server.ok() ? std::optional(*server) : std::nullopt;
-}
-
 std::vector<int> DatabasesIn(const std::string& keyspace) {
   std::vector<int> databases;
   for (const absl::string_view line : absl::StrSplit(keyspace, "\r\n")) {

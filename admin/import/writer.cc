@@ -61,6 +61,15 @@ slots::Slot ClusterWriter::SlotOf(const KeyState& state) const {
   return state.slot.has_value() ? *state.slot : slots::HashSlot(state.key);
 }
 
+int ClusterWriter::ServerOf(const PendingKey& key) {
+  if (!key.importer.has_value()) return routes_->owner[key.slot];
+  std::vector<HostPort>& servers = routes_->primaries;
+  auto found = std::ranges::find(servers, ToText(*key.importer),
+                                 [](const HostPort& server) { return ToText(server); });
+  if (found == servers.end()) found = servers.insert(found, *key.importer);
+  return static_cast<int>(found - servers.begin());
+}
+
 void ClusterWriter::DropIfFailed(int owner, const absl::Status& status) {
   if (status.ok()) return;
   if (absl::IsFailedPrecondition(status)) batch_.refused.Update(status);
@@ -74,12 +83,13 @@ void ClusterWriter::DropIfFailed(int owner, const absl::Status& status) {
 void ClusterWriter::SendBatch() {
   const WriteAction action = batch_.options.action;
   std::map<int, std::vector<PendingKey*>> shares;
-  for (PendingKey& key : batch_.keys) shares[routes_->owner[key.slot]].push_back(&key);
+  for (PendingKey& key : batch_.keys) shares[ServerOf(key)].push_back(&key);
   batch_.why.clear();
   batch_.shares.clear();
   for (const auto& [owner, share] : shares) {
     if (const absl::Status connected = Connect(owner); !connected.ok()) {
       batch_.why = ToStd(connected.message());
+      for (PendingKey* key : share) key->importer.reset();
       continue;
     }
     const absl::Status entered = owners_.at(owner).Enter(*share.front()->state, action);
@@ -100,8 +110,13 @@ void ClusterWriter::ReceiveBatch() {
 }
 
 absl::Status ClusterWriter::Recover(const std::string& why, absl::Time begin) {
-  if (env_.now() - begin > kWritePatience)
-    return absl::UnavailableError(absl::StrCat(env_.name, " does not take writes: ", why));
+  if (env_.now() - begin > kWritePatience) {
+    if (!why.starts_with("ASK "))
+      return absl::UnavailableError(absl::StrCat(env_.name, " does not take writes: ", why));
+    return absl::FailedPreconditionError(
+        absl::StrCat("a slot of ", env_.name, " stays open (", why,
+                     "). Finish its move, for example with valkey-cli --cluster fix"));
+  }
   if (why.empty() || why.starts_with(kNoCopies)) return absl::OkStatus();
   if (!why.starts_with("MOVED ")) env_.sleep(kWriterPause);
   (void)Find();  // It also closes all connections, with the replies that are outstanding.

@@ -93,13 +93,15 @@ class ClusterWriter {
   // Adds the primary with this index in routes_ to owners_, unless it is there.
   absl::Status Connect(int owner);
   slots::Slot SlotOf(const KeyState& state) const;
+  // The index in routes_ of the key's next server. Adds an importer that has no slots yet.
+  int ServerOf(const PendingKey& key);
   // Writes the state at once if it is too large for a batch, and then returns true.
   absl::StatusOr<bool> WriteIfLarge(const KeyState& state, const WriteOptions& options);
   // These two make one attempt for each key of the batch.
   void SendBatch();
   void ReceiveBatch();
   void DropIfFailed(int owner, const absl::Status& status);
-  // Prepares the next attempt after a transient error. UNAVAILABLE kWritePatience after `begin`.
+  // Prepares the next attempt after a transient error. Fails kWritePatience after `begin`.
   absl::Status Recover(const std::string& why, absl::Time begin);
   // Repeats `use` with the key's owner until it returns OK, FAILED_PRECONDITION or CANCELLED.
   absl::Status WithOwner(const KeyState& state, WriteAction action,
