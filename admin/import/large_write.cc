@@ -135,7 +135,15 @@ absl::StatusOr<bool> LargeWrite::Run() {
     if (!absl::IsFailedPrecondition(written.status())) return written;
     refusal.Update(written.status());
   }
-  return refusal;
+  if (refusal.message() != kBulkTooLong) return refusal;
+  if (CanJoin().value_or(false)) {
+    const absl::StatusOr<bool> written = Build(Method::kJoin);
+    return written.ok() ? *written || may_be_written_ : written;
+  }
+  return absl::FailedPreconditionError(
+      StrCat("its value of ", payload_bytes_,
+             " bytes exceeds proto-max-bulk-len, and cannot be written in parts. Raise that limit. "
+             "The tool needs +config|get to read it"));
 }
 
 }  // namespace slotmesh::admin

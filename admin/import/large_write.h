@@ -31,7 +31,11 @@ struct RequestLimit {
 
   uint64_t bytes = 512 << 20;
   const char* directive = "proto-max-bulk-len";
+  bool assumed = false;  // The server hides its settings, so the real limit may be lower.
 };
+
+// The reply to an argument above proto-max-bulk-len. The server then closes the connection.
+inline constexpr char kBulkTooLong[] = "ERR Protocol error: invalid bulk length";
 
 class LargeWrite {
  public:

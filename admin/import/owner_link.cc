@@ -184,6 +184,12 @@ absl::Status OwnerLink::Receive(const WriteOptions& options, std::string* why) {
 
 absl::StatusOr<node::ReplyValue> OwnerLink::Call(const OwnerCall& call, const std::string& key) {
   absl::Status status = call.write([this](std::string_view bytes) { return client_->Send(bytes); });
+  if (absl::IsUnavailable(status)) {
+    // The server may have said why it closes the connection.
+    const auto last = client_->Listen(absl::ZeroDuration()).value_or(std::nullopt);
+    if (last.has_value() && last->text == kBulkTooLong)
+      return absl::FailedPreconditionError(kBulkTooLong);
+  }
   if (!status.ok()) return status;
   const absl::Time end = now_() + absl::Seconds(call.loaded_bytes / kSlowestLoadBytesPerSecond);
   node::ReplyValue result;
@@ -191,6 +197,7 @@ absl::StatusOr<node::ReplyValue> OwnerLink::Call(const OwnerCall& call, const st
     absl::StatusOr<node::ReplyValue> reply = client_->Next();
     while (absl::IsDeadlineExceeded(reply.status()) && now_() < end) reply = client_->Next();
     if (!reply.ok()) return reply;
+    if (reply->text == kBulkTooLong) return absl::FailedPreconditionError(kBulkTooLong);
     if (!result.is_error()) result = *std::move(reply);
   }
   if (result.is_error()) {
@@ -212,6 +219,7 @@ absl::StatusOr<RequestLimit> OwnerLink::Limit() {
   if (reply->is_error() && IsTransientError(reply->text))
     return absl::UnavailableError(reply->text);
   auto settings = ConfigPairs(*reply);
+  limit.assumed = settings.empty();
   limit.bytes = node::ParseUint64(settings[limit.directive]).value_or(limit.bytes);
   // The buffer also holds the rest of the request or transaction.
   const uint64_t buffer = node::ParseUint64(settings[kBuffer]).value_or(UINT64_MAX);

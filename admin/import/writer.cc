@@ -14,6 +14,7 @@ namespace {
 constexpr absl::Duration kWriterPause = absl::Milliseconds(100);
 constexpr const char* kScannedAtOnce = "1000";
 constexpr uint64_t kBatchedValueBytesMax = 8 << 20;
+constexpr uint64_t kLowestBulkLimit = 1 << 20;  // Of proto-max-bulk-len.
 
 }  // namespace
 
@@ -179,7 +180,8 @@ absl::StatusOr<node::ReplyValue> ClusterWriter::Call(const KeyState& state, Owne
   const WriteAction action = call.changes ? WriteAction::kReplace : WriteAction::kLookUp;
   const absl::Status status = WithOwner(state, action, [&](OwnerLink& link) {
     reply = link.Call(call, state.key);
-    call.may_have_run = call.may_have_run || !reply.ok();
+    call.may_have_run =
+        call.may_have_run || (!reply.ok() && reply.status().message() != kBulkTooLong);
     const bool transient = reply.ok() && reply->is_error() && IsTransientError(reply->text);
     return transient ? absl::UnavailableError(reply->text) : reply.status();
   });
@@ -236,7 +238,9 @@ absl::StatusOr<bool> ClusterWriter::WriteIfLarge(const KeyState& state,
                                                  const WriteOptions& options) {
   const absl::StatusOr<RequestLimit> limit = LimitFor(state);
   if (!limit.ok()) return limit.status();
-  if (state.payload.size() <= std::min(limit->bytes, kBatchedValueBytesMax)) return false;
+  // Only a LargeWrite recovers from a limit that is lower than assumed.
+  const uint64_t safe_bytes = limit->assumed ? kLowestBulkLimit : limit->bytes;
+  if (state.payload.size() <= std::min(safe_bytes, kBatchedValueBytesMax)) return false;
   const absl::Status written = WriteLarge(state, EncodedValue::OfPayload(state.payload), options);
   if (!written.ok()) return written;
   return true;
