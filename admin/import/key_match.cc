@@ -8,6 +8,7 @@
 #include "node/codec/rdb_format.h"
 #include "node/codec/rdb_reader.h"
 #include "node/data/hash.h"
+#include "node/data/hyperloglog.h"
 #include "node/types/hash.h"
 #include "node/types/load_value.h"
 #include "node/types/stream.h"
@@ -79,14 +80,22 @@ ValueSummary SummariseObject(const node::Object& object, int64_t horizon_ms) {
   return summary;
 }
 
+// PFCOUNT is a read, but stores its result in a HyperLogLog's header.
+void ClearCachedCount(std::string* text) {
+  constexpr size_t kCountAt = 8;
+  constexpr size_t kCountBytes = 8;
+  if (node::IsHll(*text)) text->replace(kCountAt, kCountBytes, kCountBytes, '\0');
+}
+
 // Leaves out the hash fields that expire before `horizon_ms`. Absent for a malformed payload.
 std::optional<ValueSummary> SummarisePayload(std::string_view payload, int64_t horizon_ms) {
   constexpr int kModuleVersionBits = 10;  // The low bits of a module type's id.
   const absl::StatusOr<node::DumpedValue> value = node::OpenDump(payload, /*any_version=*/true);
   if (!value.ok()) return std::nullopt;
   if (value->type == node::RdbType::kString) {
-    const absl::StatusOr<std::string> text = node::LoadString(*value);
+    absl::StatusOr<std::string> text = node::LoadString(*value);
     if (!text.ok()) return std::nullopt;
+    ClearCachedCount(&*text);
     return ValueSummary{.content = node::HashBytes(*text, 0)};
   }
   node::RdbReader reader(value->body);
