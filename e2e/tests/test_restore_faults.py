@@ -71,12 +71,15 @@ class RestoreFaultTest(BackupTest):
         self.assertEqual(self.restore(node, "--without-config", "--replace")["restored"], KEYS)
         self.assertEqual(node.call("STRLEN", "key:7"), 500)
 
-    def test_a_silent_replica_only_delays_it(self):
+    def test_a_silent_replica_delays_it_and_its_shard_is_named(self):
         primary, replica = self.form(2, 1, {**QUICK, "cluster-node-timeout": 60_000})
         replica.await_link()
         replica.process.pause()
         self.addCleanup(replica.process.resume)
-        self.assertEqual(self.restore(primary, "--without-config")["restored"], KEYS)
+        report = self.restore(primary, "--without-config")
+        self.assertEqual(report["restored"], KEYS)
+        [warning] = report["warnings"]
+        self.assertIn(f"the shard of {primary.address} has not confirmed", warning)
 
     def test_the_writer_waits_again_for_a_replica_that_joins_or_returns(self):
         """An import has the restore's writer, and lets the test decide when a batch is sent."""
