@@ -23,6 +23,22 @@ InfoFields AskFields(RespClient& client, const std::vector<std::string>& words) 
   return ParseInfoFields(AskOrEmpty(client, words).text);
 }
 
+// Includes the primaries without hash slots, which may have whole databases.
+std::vector<HostPort> AllPrimaries(const CopySide& side) {
+  constexpr size_t kWordsBeforeSlots = 8;
+  std::vector<HostPort> primaries = side.Primaries();
+  if (side.kind() != CopySide::Kind::kCluster || primaries.empty()) return primaries;
+  absl::StatusOr<RespClient> client = side.open()(primaries.front());
+  const std::string nodes = client.ok() ? AskOrEmpty(*client, {"CLUSTER", "NODES"}).text : "";
+  for (const absl::string_view line : absl::StrSplit(nodes, '\n')) {
+    const std::vector<std::string> words = absl::StrSplit(line, ' ');
+    if (words.size() != kWordsBeforeSlots || words[2] != "master") continue;
+    const absl::StatusOr<HostPort> address = ParseHostPort(words[1].substr(0, words[1].find('@')));
+    if (address.ok()) primaries.push_back(*address);
+  }
+  return primaries;
+}
+
 // Also counts the replicas that have lost their connection.
 uint64_t CountOwnReplicas(const std::string& cluster_nodes) {
   const absl::StatusOr<NodeLocation> myself = ParseMyself(cluster_nodes);
@@ -34,7 +50,7 @@ uint64_t CountOwnReplicas(const std::string& cluster_nodes) {
   return replicas;
 }
 
-// The replicas that INFO lists at `offset` or later. A backup has the port 0, and is no replica.
+// The replicas that INFO lists at `offset` or later. Tools that sync have the port 0.
 uint64_t CountReplicasAt(const InfoFields& replication, uint64_t offset) {
   return std::ranges::count_if(replication, [offset](const auto& field) {
     if (!field.first.starts_with("slave")) return false;
@@ -52,7 +68,7 @@ struct AwaitedShard {
 // All offsets are read first, so that the waits for the shards overlap.
 std::vector<std::string> FindLaggingShards(const CopySide& side, const ReadEnvironment& env) {
   std::vector<AwaitedShard> shards;
-  for (const HostPort& primary : side.Primaries()) {
+  for (const HostPort& primary : AllPrimaries(side)) {
     absl::StatusOr<RespClient> client = side.open()(primary);
     if (!client.ok()) continue;
     const InfoFields info = AskFields(*client, {"INFO", "replication"});
@@ -140,7 +156,7 @@ std::vector<std::string> AwaitReplicas(const CopySide& destination, const std::s
 
 bool OmitsWholeDatabases(const CopySide& side) {
   return side.kind() == CopySide::Kind::kCluster &&
-         std::ranges::any_of(side.Primaries(), [&](const HostPort& primary) {
+         std::ranges::any_of(AllPrimaries(side), [&](const HostPort& primary) {
            absl::StatusOr<RespClient> client = side.open()(primary);
            return client.ok() && InfoNumber(AskFields(*client, {"CLUSTER", "INFO"}),
                                             "cluster_my_whole_database_keys") > 0;

@@ -15,12 +15,13 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/numbers.h"
 #include "absl/time/time.h"
 #include "absl/types/span.h"
 #include "admin/import/change_feed.h"
-#include "admin/import/owner_process.h"
 #include "admin/import/patient_client.h"
 #include "admin/import/routes.h"
+#include "admin/view/info_fields.h"
 
 namespace slotmesh::admin {
 
@@ -40,6 +41,29 @@ absl::StatusOr<std::vector<int>> ListDatabases(RespClient& client);
 // The same for a single port, whose INFO leaves out the nodes that do not answer. Also asks each
 // database below the directive `databases` for its size, and fails if one does not answer.
 absl::StatusOr<std::vector<int>> ProbeDatabases(RespClient& client);
+
+// OwnerProcess tells the processes apart that own a whole database one after the other.
+// INFO on a single port has the run_id of the client's node, so this uses sections that come from
+// the owner. CONFIG RESETSTAT changes none of the fields. Pure.
+class OwnerProcess {
+ public:
+  // `info` has the sections persistence and cpu.
+  explicit OwnerProcess(const InfoFields& info)
+      : saves_(InfoNumber(info, "rdb_saves")), saved_at_s_(InfoNumber(info, "rdb_last_save_time")) {
+    if (!absl::SimpleAtod(InfoField(info, "used_cpu_user"), &cpu_s_)) cpu_s_ = 0;
+  }
+
+  // False if one process cannot have given both readings.
+  bool Continues(const OwnerProcess& earlier) const {
+    return saves_ >= earlier.saves_ && cpu_s_ >= earlier.cpu_s_ &&
+           (saves_ > 0 || saved_at_s_ == earlier.saved_at_s_);
+  }
+
+ private:
+  uint64_t saves_;
+  uint64_t saved_at_s_;  // Until the first save, the start of the process.
+  double cpu_s_ = 0;
+};
 
 class Source {
  public:

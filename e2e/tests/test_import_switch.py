@@ -107,10 +107,14 @@ class SwitchTest(ProofCase):
 
 
 class SwitchOfDatabasesTest(SinglePortTest, ProofCase):
+    """The second node has database 0, and no hash slots."""
+
     @classmethod
     def setUpClass(cls) -> None:
         super().setUpClass()
-        cls.cluster.create_database(0, cls.cluster.nodes[1])
+        first, owner, _ = cls.cluster.nodes
+        cls.cluster.create_database(0, owner)
+        cls.cluster.reshard(owner, first, len(cls.cluster.slots_of(owner)))
 
     def test_an_ordinary_port_warns_that_it_leaves_out_whole_databases(self) -> None:
         node = self.cluster.nodes[0]

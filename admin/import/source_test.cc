@@ -1,4 +1,4 @@
-#include "admin/import/owner_process.h"
+#include "admin/import/source.h"
 
 #include "gtest/gtest.h"
 
