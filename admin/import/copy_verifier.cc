@@ -64,7 +64,8 @@ absl::StatusOr<CopyVerifier::Result> CopyVerifier::Run() {
   suspects_.OnCopyEnded(env_.now());
   Result result;
   if (absl::Status done = Retry([&] { return Conclude(&result); }); !done.ok()) return done;
-  result.differences.by_type_only = by_type_only_.size();
+  result.late = *std::move(late_);
+  result.by_type_only = by_type_only_.size();
   return result;
 }
 
@@ -93,6 +94,7 @@ absl::Status CopyVerifier::FollowOnce() {
   {
     absl::MutexLock lock(&mutex_);
     progress_.suspects = summary;
+    progress_.caught_up_at = env_.now();
     progress_.complete = unknown_.empty() && summary.undecided == 0 && !catches_up;
     if (copy_repairs_) return absl::OkStatus();
     copied = copied_;
@@ -106,7 +108,7 @@ absl::Status CopyVerifier::Conclude(Result* result) {
     absl::Status done = CatchUp();
     const bool is_last = round > 0 && unknown_.empty();
     if (done.ok() && !unknown_.empty()) done = CompareUnknown();
-    result->differences = {};
+    result->unequal.clear();
     if (done.ok()) done = CompareSuspects(suspects_.TakeAll(), result);
     if (!done.ok() || is_last) return done;
   }
@@ -117,6 +119,7 @@ absl::Status CopyVerifier::CatchUp() {
   const bool probes = late_.has_value();
   absl::Status done = source_.CatchUp(probes, &databases_);
   done.Update(destination_.CatchUp(probes, &databases_));
+  comparer_.SetSides(source_.side(), destination_.side());
   TakeChanges();
   return done;
 }
@@ -151,10 +154,7 @@ absl::Status CopyVerifier::CompareSuspects(absl::Span<const std::string> names, 
         OnCompared(keys, /*were_due=*/true);
         if (result == nullptr) return;
         for (const ComparedKey& key : keys) {
-          if (IsDifference(key.match)) result->differences.Add(key);
-          // A key that has only expired or moved is equal.
-          if (key.match != KeyMatch::kEqual && late_->contains(key.name))
-            result->late_write = key.name;
+          if (key.match != KeyMatch::kEqual) result->unequal.push_back(key);
         }
       });
   if (!done.ok()) unknown_.slots = slots::SlotSet::All();

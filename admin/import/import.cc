@@ -1,6 +1,9 @@
 #include "admin/import/import.h"
 
+#include <algorithm>
+#include <atomic>
 #include <memory>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -12,6 +15,7 @@
 #include "admin/import/import_plan.h"
 #include "admin/import/library_copy.h"
 #include "admin/import/shard_copies.h"
+#include "admin/import/side_checks.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -19,6 +23,7 @@ namespace {
 constexpr absl::Duration kReportInterval = absl::Milliseconds(100);
 constexpr absl::Duration kLayoutInterval = absl::Seconds(1);
 constexpr absl::Duration kUpkeepInterval = absl::Seconds(5);  // Each upkeep reads all libraries.
+constexpr absl::Duration kStallTime = absl::Seconds(5);
 
 class ImportRun {
  public:
@@ -41,11 +46,15 @@ class ImportRun {
   void StartVerifier();
   // False if the import should end.
   bool Report();
+  // Follows the layout, and does the upkeep, if they are due. May run beside Report().
+  absl::Status Maintain();
   absl::Status Upkeep();
   absl::Status SyncLibraries();
   absl::Status CheckEvictions();
   // Retries `step` for kSidePatience, because a primary of either side may be failing over.
   absl::Status Retry(absl::FunctionRef<absl::Status()> step);
+  // Follows the source's last evictions, and returns the keys that they do not explain.
+  std::vector<ComparedKey> WithoutEvicted(std::vector<ComparedKey> unequal);
   void FindLateWrite();
   absl::Status Verify();
 
@@ -61,6 +70,8 @@ class ImportRun {
   EvictionWatch evictions_;
   ShardCopies copies_{options_, source_, rate_};
   std::unique_ptr<CopyVerifier> verifier_;  // From the end of the first copy on.
+  absl::Time layout_at_ = env_.now();
+  absl::Time upkeep_at_ = layout_at_;
   ImportProgress progress_;
   ImportResult result_;
 };
@@ -69,6 +80,7 @@ absl::Status ImportRun::Begin() {
   absl::Status ready = source_.Refresh(/*probes=*/true);
   if (ready.ok()) ready = CheckApart(source_, destination_, env_.now());
   if (ready.ok() && options_.verify && !options_.once) ready = CheckDestinationTracks();
+  if (ready.ok() && options_.verify) ready = CheckSourceLink(source_);
   if (!ready.ok()) return ready;
   guard_.Announce();
   if (absl::Status alone = guard_.Check(); !alone.ok()) return alone;
@@ -96,24 +108,35 @@ absl::Status ImportRun::CheckDestinationTracks() const {
 absl::Status ImportRun::Follow() {
   bool goes_on = go_on_(progress_);
   copies_.Run();
-  absl::Time layout_at = env_.now();
-  absl::Time upkeep_at = layout_at;
   absl::Status status;
   while (goes_on && status.ok()) {
-    env_.sleep(kReportInterval);
-    if (env_.now() - layout_at >= kLayoutInterval) {
-      status.Update(copies_.FollowLayout().status());
-      layout_at = env_.now();
-    }
-    if (env_.now() - upkeep_at >= kUpkeepInterval) {
-      status.Update(Upkeep());
-      upkeep_at = env_.now();
-    }
-    goes_on = Report();
+    // A silent server blocks the maintenance, and the progress must show that.
+    std::atomic<bool> maintained = false;
+    std::thread maintenance([&] {
+      status = Maintain();
+      maintained = true;
+    });
+    do {
+      env_.sleep(kReportInterval);
+      goes_on = Report() && goes_on;
+      progress_.ending = !goes_on;
+    } while (!maintained);
+    maintenance.join();
+    if (options_.verify && progress_.copying == 0) StartVerifier();
     status.Update(copies_.failure());
     const auto verified = verifier_ == nullptr ? std::nullopt : verifier_->result();
     if (verified.has_value()) status.Update(verified->status());
   }
+  return status;
+}
+
+absl::Status ImportRun::Maintain() {
+  if (env_.now() - layout_at_ < kLayoutInterval) return absl::OkStatus();
+  absl::Status status = copies_.FollowLayout().status();
+  layout_at_ = env_.now();
+  if (layout_at_ - upkeep_at_ < kUpkeepInterval) return status;
+  status.Update(Upkeep());
+  upkeep_at_ = env_.now();
   return status;
 }
 
@@ -132,10 +155,12 @@ void ImportRun::StartVerifier() {
 bool ImportRun::Report() {
   using Proof = ImportProgress::Proof;
   const CopyBacklog backlog = copies_.Report(&progress_);
-  if (options_.verify && progress_.copying == 0) StartVerifier();
+  absl::Time round_at = backlog.copied.small_keys;
+  if (options_.verify) progress_.proof = Proof::kComparing;
   if (verifier_ != nullptr) {
     verifier_->OnCopyProgress(backlog.copied, /*repairs=*/progress_.copying > 0);
     const CopyVerifier::Progress proof = verifier_->progress();
+    round_at = std::min(round_at, proof.caught_up_at);
     progress_.compared = proof.compared;
     progress_.differing = proof.suspects.differing;
     progress_.differing_key = proof.suspects.example;
@@ -146,6 +171,8 @@ bool ImportRun::Report() {
     progress_.time_to_end +=
         CopyVerifier::kListenTime + backlog.time_to_end + backlog.time_per_key * proof.suspects.all;
   }
+  progress_.stalled = env_.now() - round_at > kStallTime;
+  if (progress_.stalled) progress_.lag = std::max(progress_.lag, env_.now() - round_at);
   const bool complete = progress_.copying == 0 && progress_.proof != Proof::kComparing;
   return go_on_(progress_) && !(options_.once && complete);
 }
@@ -210,19 +237,36 @@ absl::Status ImportRun::End() {
   } else {
     FindLateWrite();
   }
-  return done.ok() ? CheckEvictions() : done;
+  if (done.ok()) done = CheckEvictions();
+  if (!done.ok()) return done;
+  result_.source_link = CheckSourceLink(source_);
+  result_.omits_whole_databases = OmitsWholeDatabases(source_);
+  result_.replica_warnings = AwaitReplicas(destination_, copies_.databases(), env_);
+  return options_.verify ? result_.source_link : absl::OkStatus();
+}
+
+std::vector<ComparedKey> ImportRun::WithoutEvicted(std::vector<ComparedKey> unequal) {
+  if (std::ranges::count(unequal, KeyMatch::kExtra, &ComparedKey::match) == 0) return unequal;
+  KeyNames evicted;
+  copies_.FollowEvictions(&evicted);
+  std::erase_if(unequal, [&](const ComparedKey& key) {
+    return key.match == KeyMatch::kExtra && evicted.Contains(key.database, key.name);
+  });
+  return unequal;
 }
 
 // Tracking also reports keys that have expired or moved, and those of a shard's other databases.
 void ImportRun::FindLateWrite() {
   const std::vector<std::string> names = copies_.late_keys();
   KeyComparer comparer(source_, destination_, rate_, ComparerOptions());
+  std::vector<ComparedKey> unequal;
   const absl::Status compared =
       comparer.Compare(copies_.databases(), names, [&](absl::Span<const ComparedKey> keys, size_t) {
         for (const ComparedKey& key : keys) {
-          if (key.match != KeyMatch::kEqual) result_.late_write = key.name;
+          if (key.match != KeyMatch::kEqual) unequal.push_back(key);
         }
       });
+  for (const ComparedKey& key : WithoutEvicted(std::move(unequal))) result_.late_write = key.name;
   if (!compared.ok()) result_.late_write = names.front();
 }
 
@@ -235,8 +279,14 @@ absl::Status ImportRun::Verify() {
     Report();
   }
   if (!verified->ok()) return verified->status();
-  result_.late_write = (*verified)->late_write;
-  Differences& differences = result_.differences.emplace((*verified)->differences);
+  CopyVerifier::Result& proof = **verified;
+  Differences& differences = result_.differences.emplace();
+  differences.by_type_only = proof.by_type_only;
+  // A key that has only expired or moved is equal.
+  for (const ComparedKey& key : WithoutEvicted(std::move(proof.unequal))) {
+    if (IsDifference(key.match)) differences.Add(key);
+    if (proof.late.contains(key.name)) result_.late_write = key.name;
+  }
   if (result_.skips_libraries) return absl::OkStatus();
   return Retry([&] {
     const auto libraries = CompareLibraries(source_, destination_);

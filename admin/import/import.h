@@ -10,6 +10,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
@@ -49,6 +50,7 @@ struct ImportProgress {
   uint64_t behind = 0;   // Known to have changed and not copied yet.
   int copying = 0;       // Primaries of the source whose keys have not all been copied once.
   bool ending = false;
+  bool stalled = false;             // The copy or the verifier has made no round for `lag`.
   absl::Duration lag;               // The age of the oldest change that is not copied.
   absl::Duration time_to_end;       // An estimate, if the writers stopped now.
   std::set<std::string> busy_keys;  // Some of the large keys whose copies are paced.
@@ -72,6 +74,9 @@ struct ImportResult {
   std::set<std::string> disputed_libraries;
   bool skips_libraries = false;            // The source has denied their list from the start.
   std::optional<Differences> differences;  // With `verify`.
+  absl::Status source_link;  // Of CheckSourceLink(). With `verify`, an error fails the import.
+  std::vector<std::string> replica_warnings;
+  bool omits_whole_databases = false;
 };
 
 // Calls `go_on` several times a second. When it returns false, the writers should have stopped, and

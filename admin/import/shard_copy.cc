@@ -18,10 +18,12 @@ namespace {
 constexpr absl::Duration kSilence = absl::Milliseconds(100);
 constexpr absl::Duration kCopyPause = absl::Milliseconds(50);
 constexpr absl::Duration kKeyCountInterval = absl::Seconds(1);
+constexpr absl::Duration kOwnerInterval = absl::Seconds(10);  // Each reading asks all nodes.
 // In a smaller batch, the round trips would dominate the time per key.
 constexpr size_t kTimedKeysMin = 64;
+constexpr int kDropReadingsMax = 10;
 
-absl::Status SourceLostKeys(const HostPort& server, const char* event) {
+absl::Status SourceLostKeys(const HostPort& server, const std::string& event) {
   return absl::DataLossError(absl::StrCat(
       "the source ", ToText(server), " ", event,
       ". The destination keeps its keys. If the source has the right data, resume with --mirror"));
@@ -78,6 +80,8 @@ absl::StatusOr<bool> ShardCopy::Reopen(absl::Status error) {
       restarted_ = restarted_ || !same_id || source_->run_id().empty();
     }
     source_ = *std::move(source);
+    drops_at_end_.reset();
+    owner_read_at_ = absl::InfinitePast();
     CopySlots(own, nullptr);
     return true;
   }
@@ -90,9 +94,32 @@ absl::Status ShardCopy::CheckRestart() {
   if (!restarted_) return absl::OkStatus();
   const absl::StatusOr<uint64_t> count = source_->CountKeys();
   if (!count.ok()) return count.status();
-  if (*count * 2 < key_count_)
-    return SourceLostKeys(address_, "has restarted without most of its keys");
+  if (*count * 2 < key_count_) {
+    return SourceLostKeys(address_, only_.has_value()
+                                        ? absl::StrCat("has lost most keys of database ", *only_,
+                                                       ", whose owner has restarted or changed")
+                                        : "has restarted without most of its keys");
+  }
   restarted_ = false;
+  return absl::OkStatus();
+}
+
+absl::Status ShardCopy::Recount() {
+  if (restarted_) return absl::OkStatus();
+  counted_at_ = now_();
+  const absl::StatusOr<uint64_t> count = source_->CountKeys();
+  if (!count.ok()) return count.status();
+  // A database that does not exist gets its owner with its first key.
+  const bool jumps = *count * 2 < key_count_ || (key_count_ == 0 && *count > 0);
+  if (only_.has_value() && (jumps || counted_at_ - owner_read_at_ >= kOwnerInterval)) {
+    const absl::StatusOr<OwnerProcess> owner = source_->Owner();
+    if (!owner.ok()) return owner.status();
+    restarted_ = !owner->Continues(owner_.value_or(*owner));
+    owner_ = *owner;
+    owner_read_at_ = counted_at_;
+    if (absl::Status kept = CheckRestart(); !kept.ok()) return kept;
+  }
+  key_count_ = *count;
   return absl::OkStatus();
 }
 
@@ -132,8 +159,63 @@ absl::Status ShardCopy::Follow() {
   return absl::OkStatus();
 }
 
+absl::StatusOr<std::pair<Source::Drops, Source::Drops>> ShardCopy::NoteChangedWithDrops() {
+  absl::StatusOr<Source::Drops> drops = source_->CountDrops();
+  for (int readings = 1; drops.ok(); ++readings) {
+    const Source::Drops before = *drops;
+    if (absl::Status noted = NoteChanged(absl::InfiniteDuration()); !noted.ok()) return noted;
+    drops = source_->CountDrops();
+    if (drops.ok() && (*drops == before || readings == kDropReadingsMax))
+      return std::pair(before, *drops);
+  }
+  return drops.status();
+}
+
+std::vector<std::string> ShardCopy::LateKeys() const {
+  std::vector<std::string> names;
+  names.reserve(late_reports_.size());
+  for (const auto& [name, reports] : late_reports_) names.push_back(name);
+  return names;
+}
+
+// Tracking reports an eviction like a DEL, so only the server's counters tell them apart.
+absl::Status ShardCopy::FollowEvictions(KeyNames* evicted) {
+  if (!drops_at_end_.has_value() || source_->broken()) return absl::OkStatus();
+  const auto drops = NoteChangedWithDrops();
+  if (!drops.ok()) return drops.status();
+  const Source::Drops now = drops->second;
+  const Source::Drops then = drops_at_end_.value_or(now);
+  if (now.evicted <= then.evicted || now.expired < then.expired) return absl::OkStatus();
+  const absl::StatusOr<std::set<int>> databases = Databases();
+  if (!databases.ok()) return databases.status();
+  const std::vector<std::string> names = LateKeys();
+  std::map<int, std::vector<KeyState>> gone;
+  absl::flat_hash_set<std::string> counted;
+  uint64_t reports = 0;
+  for (const int database : *databases) {
+    for (size_t i = 0; i < names.size(); i += batch_.keys()) {
+      auto read =
+          source_->Take(database, absl::MakeSpan(names).subspan(i, batch_.keys()), /*asks=*/false);
+      if (!read.ok()) return read.status();
+      for (KeyState& state : read->states) {
+        if (!state.payload.empty()) continue;
+        if (counted.insert(state.key).second) reports += late_reports_.at(state.key);
+        if (!shared_.IsSpared(database, state.key)) gone[database].push_back(std::move(state));
+      }
+    }
+  }
+  if (reports > now.evicted - then.evicted + now.expired - then.expired) return absl::OkStatus();
+  for (const auto& [database, states] : gone) {
+    if (absl::Status removed = writer_.Write(states, {}); !removed.ok()) return removed;
+    for (const KeyState& state : states) evicted->Add(database, state.key);
+  }
+  return absl::OkStatus();
+}
+
 absl::Status ShardCopy::NoteLastChanges() {
-  if (absl::Status noted = NoteChanged(absl::InfiniteDuration()); !noted.ok()) return noted;
+  const auto drops = NoteChangedWithDrops();
+  if (!drops.ok()) return drops.status();
+  drops_at_end_ = drops->first;
   noted_all_ = true;
   for (std::string& name : pacer_.TakeAll()) changed_.insert(std::move(name));
   for (const auto& [key, time] : streams_) changed_.insert(key.second);
@@ -146,28 +228,26 @@ absl::Status ShardCopy::NoteChanged(absl::Duration wait) {
   if (!changes.ok()) return changes.status();
   if (noted_all_) {
     // The end would never come if it copied these too.
-    absl::MutexLock lock(&shared_.mutex);
     for (std::string& name : changes->names) {
-      if (shared_.late_keys.size() < ImportShared::kLateKeysMax)
-        shared_.late_keys.insert(std::move(name));
+      if (late_reports_.size() < kLateKeysMax) ++late_reports_[std::move(name)];
     }
+    if (changes->all || late_reports_.size() == kLateKeysMax) drops_at_end_.reset();
   } else {
     for (std::string& name : changes->names) NoteKey(std::move(name));
   }
   if (now_() - published_at_ >= kCopyPause) PublishBacklog();
   if (changes->all) return OnAllChanged();
-  if (restarted_ || now_() - counted_at_ < kKeyCountInterval) return absl::OkStatus();
-  counted_at_ = now_();
-  const absl::StatusOr<uint64_t> count = source_->CountKeys();
-  key_count_ = count.value_or(key_count_);
-  return count.status();
+  return now_() - counted_at_ < kKeyCountInterval ? absl::OkStatus() : Recount();
 }
 
 absl::Status ShardCopy::OnAllChanged() {
   if (shared_.kind == CopySide::Kind::kServer)
     return SourceLostKeys(address_, "has replaced a whole database (FLUSHALL, FLUSHDB or SWAPDB)");
-  // Other users of the shard must not delay the end with their flushes.
-  if (noted_all_ && only_.has_value()) return absl::OkStatus();
+  if (only_.has_value()) {
+    owner_read_at_ = absl::InfinitePast();
+    // Other users of the shard must not delay the end with their flushes.
+    if (absl::Status counted = Recount(); !counted.ok() || noted_all_) return counted;
+  }
   // A replica discards its data before it copies its new primary's.
   const absl::StatusOr<bool> replica = only_.has_value() ? false : source_->IsReplica();
   if (!replica.ok()) return replica.status();
@@ -395,6 +475,7 @@ absl::StatusOr<size_t> ShardCopy::Write(Source::Taken read, absl::Duration dump_
     bool stream = false;
   };
   absl::Status done = read.states.empty() ? absl::OkStatus() : CheckRestart();
+  if (done.ok() && only_.has_value()) done = Recount();
   if (!done.ok()) return done;
   const absl::Time begin = now_();
   const size_t count = read.states.size();

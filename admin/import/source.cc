@@ -37,15 +37,6 @@ bool SaysChanged(std::string_view error) {
          error.starts_with("ERR no such key");
 }
 
-// Of "MOVED 3999 10.0.0.1:6381" and its like; without a host it is that of the server that says so.
-std::optional<HostPort> ServerIn(const std::string& error, const HostPort& asked) {
-  if (!error.starts_with("MOVED ") && !error.starts_with("ASK ")) return std::nullopt;
-  const size_t at = error.rfind(' ') + 1;
-  const std::string host = absl::StartsWith(error.substr(at), ":") ? asked.host : "";
-  const absl::StatusOr<HostPort> server = ParseHostPort(host + error.substr(at));
-  return server.ok() ? std::optional(*server) : std::nullopt;
-}
-
 std::vector<int> DatabasesIn(const std::string& keyspace) {
   std::vector<int> databases;
   for (const absl::string_view line : absl::StrSplit(keyspace, "\r\n")) {
@@ -181,6 +172,21 @@ absl::StatusOr<uint64_t> Source::CountKeys() {
   const absl::StatusOr<node::ReplyValue> keys = data_.Require({"DBSIZE"});
   if (!keys.ok()) return keys.status();
   return static_cast<uint64_t>(keys->integer);
+}
+
+absl::StatusOr<Source::Drops> Source::CountDrops() {
+  const absl::StatusOr<node::ReplyValue> info = data_.Ask({"INFO", "stats"});
+  if (!info.ok()) return info.status();
+  const InfoFields fields = ParseInfoFields(info->text);
+  return Drops{InfoNumber(fields, "evicted_keys"), InfoNumber(fields, "expired_keys")};
+}
+
+absl::StatusOr<OwnerProcess> Source::Owner() {
+  const absl::StatusOr<node::ReplyValue> info = data_.Require({"INFO", "persistence", "cpu"});
+  if (!info.ok()) return info.status();
+  const InfoFields fields = ParseInfoFields(info->text);
+  if (!fields.contains("database_owner_missing")) return OwnerProcess(fields);
+  return data_.Refusal("INFO", "TRYAGAIN the database's owner does not answer");
 }
 
 absl::StatusOr<bool> Source::Select(int database) {

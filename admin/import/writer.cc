@@ -14,6 +14,7 @@ namespace {
 constexpr absl::Duration kWriterPause = absl::Milliseconds(100);
 constexpr const char* kScannedAtOnce = "1000";
 constexpr uint64_t kBatchedValueBytesMax = 8 << 20;
+constexpr uint64_t kLowestBulkLimit = 1 << 20;  // Of proto-max-bulk-len.
 
 }  // namespace
 
@@ -23,7 +24,8 @@ absl::Status ClusterWriter::Find() {
     routes_ = Routes{.primaries = {env_.member}, .owner = {}};
     return absl::OkStatus();
   }
-  std::vector<HostPort> members = {env_.member};
+  std::vector<HostPort> members = {responder_};
+  if (ToText(responder_) != ToText(env_.member)) members.push_back(env_.member);
   if (routes_) {
     members.insert(members.end(), routes_->primaries.begin(), routes_->primaries.end());
     members.insert(members.end(), routes_->replicas.begin(), routes_->replicas.end());
@@ -37,6 +39,7 @@ absl::Status ClusterWriter::Find() {
     last = routes.status();
     if (!routes.ok()) continue;
     routes_ = *std::move(routes);
+    responder_ = member;
     return absl::OkStatus();
   }
   return last;
@@ -59,6 +62,15 @@ slots::Slot ClusterWriter::SlotOf(const KeyState& state) const {
   return state.slot.has_value() ? *state.slot : slots::HashSlot(state.key);
 }
 
+int ClusterWriter::ServerOf(const PendingKey& key) {
+  if (!key.importer.has_value()) return routes_->owner[key.slot];
+  std::vector<HostPort>& servers = routes_->primaries;
+  auto found = std::ranges::find(servers, ToText(*key.importer),
+                                 [](const HostPort& server) { return ToText(server); });
+  if (found == servers.end()) found = servers.insert(found, *key.importer);
+  return static_cast<int>(found - servers.begin());
+}
+
 void ClusterWriter::DropIfFailed(int owner, const absl::Status& status) {
   if (status.ok()) return;
   if (absl::IsFailedPrecondition(status)) batch_.refused.Update(status);
@@ -72,12 +84,13 @@ void ClusterWriter::DropIfFailed(int owner, const absl::Status& status) {
 void ClusterWriter::SendBatch() {
   const WriteAction action = batch_.options.action;
   std::map<int, std::vector<PendingKey*>> shares;
-  for (PendingKey& key : batch_.keys) shares[routes_->owner[key.slot]].push_back(&key);
+  for (PendingKey& key : batch_.keys) shares[ServerOf(key)].push_back(&key);
   batch_.why.clear();
   batch_.shares.clear();
   for (const auto& [owner, share] : shares) {
     if (const absl::Status connected = Connect(owner); !connected.ok()) {
       batch_.why = ToStd(connected.message());
+      for (PendingKey* key : share) key->importer.reset();
       continue;
     }
     const absl::Status entered = owners_.at(owner).Enter(*share.front()->state, action);
@@ -98,8 +111,13 @@ void ClusterWriter::ReceiveBatch() {
 }
 
 absl::Status ClusterWriter::Recover(const std::string& why, absl::Time begin) {
-  if (env_.now() - begin > kWritePatience)
-    return absl::UnavailableError(absl::StrCat(env_.name, " does not take writes: ", why));
+  if (env_.now() - begin > kWritePatience) {
+    if (!why.starts_with("ASK "))
+      return absl::UnavailableError(absl::StrCat(env_.name, " does not take writes: ", why));
+    return absl::FailedPreconditionError(
+        absl::StrCat("a slot of ", env_.name, " stays open (", why,
+                     "). Finish its move, for example with valkey-cli --cluster fix"));
+  }
   if (why.empty() || why.starts_with(kNoCopies)) return absl::OkStatus();
   if (!why.starts_with("MOVED ")) env_.sleep(kWriterPause);
   (void)Find();  // It also closes all connections, with the replies that are outstanding.
@@ -162,7 +180,8 @@ absl::StatusOr<node::ReplyValue> ClusterWriter::Call(const KeyState& state, Owne
   const WriteAction action = call.changes ? WriteAction::kReplace : WriteAction::kLookUp;
   const absl::Status status = WithOwner(state, action, [&](OwnerLink& link) {
     reply = link.Call(call, state.key);
-    call.may_have_run = call.may_have_run || !reply.ok();
+    call.may_have_run =
+        call.may_have_run || (!reply.ok() && reply.status().message() != kBulkTooLong);
     const bool transient = reply.ok() && reply->is_error() && IsTransientError(reply->text);
     return transient ? absl::UnavailableError(reply->text) : reply.status();
   });
@@ -219,7 +238,9 @@ absl::StatusOr<bool> ClusterWriter::WriteIfLarge(const KeyState& state,
                                                  const WriteOptions& options) {
   const absl::StatusOr<RequestLimit> limit = LimitFor(state);
   if (!limit.ok()) return limit.status();
-  if (state.payload.size() <= std::min(limit->bytes, kBatchedValueBytesMax)) return false;
+  // Only a LargeWrite recovers from a limit that is lower than assumed.
+  const uint64_t safe_bytes = limit->assumed ? kLowestBulkLimit : limit->bytes;
+  if (state.payload.size() <= std::min(safe_bytes, kBatchedValueBytesMax)) return false;
   const absl::Status written = WriteLarge(state, EncodedValue::OfPayload(state.payload), options);
   if (!written.ok()) return written;
   return true;
