@@ -87,10 +87,10 @@ TEST_F(CommandsTest, EveryCommandThatChangesSomethingAcceptsYes) {
   }
   EXPECT_THAT(refusing,
               testing::UnorderedElementsAre(
-                  "status", "nodes", "slots", "check", "watch", "logs", "modules", "functions list",
-                  "functions diff", "database list", "users list", "config get", "config diff",
-                  "check-rdb", "completion", "backup list", "backup verify", "top", "load", "keys",
-                  "slowlog", "clients", "events"));
+                  "compare", "status", "nodes", "slots", "check", "watch", "logs", "modules",
+                  "functions list", "functions diff", "database list", "users list", "config get",
+                  "config diff", "check-rdb", "completion", "backup list", "backup verify", "top",
+                  "load", "keys", "slowlog", "clients", "events"));
 }
 
 TEST_F(CommandsTest, ACallThatGrpcCancelsNamesTheMemberThatShutsDown) {
