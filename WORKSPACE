@@ -137,11 +137,6 @@ system_library(
 )
 
 system_library(
-    name = "expat",
-    packages = ["expat"],
-)
-
-system_library(
     name = "jemalloc",
     packages = ["jemalloc"],
 )

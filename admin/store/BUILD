@@ -13,7 +13,6 @@ cc_folder(
         "//node/resp",
         "//slots",
         "@absl",
-        "@expat",
         "@nlohmann_json",
         "@openssl",
     ],

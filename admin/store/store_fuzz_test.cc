@@ -6,7 +6,6 @@
 #include <string_view>
 #include <variant>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
 #include "admin/http/url.h"
 #include "admin/store/credential_source.h"
@@ -22,12 +21,10 @@ void CheckReplies(std::string_view text) {
   ParseListing(text);
   for (const auto& read : {CredentialsFromJson(text), CredentialsFromXml(text)})
     CHECK(!read.ok() || read->complete());
-  const std::string key = absl::CEscape(ToAbsl(text));  // XML cannot hold all bytes.
-  const std::string escaped =
-      absl::StrReplaceAll(key, {{"&", "&amp;"}, {"<", "&#60;"}, {">", "&gt;"}});
+  const std::string escaped = absl::StrReplaceAll(ToAbsl(text), {{"&", "&amp;"}, {"<", "&#60;"}});
   const auto page = ParseListing(
       StrCat("<ListBucketResult><Contents><Key>", escaped, "</Key></Contents></ListBucketResult>"));
-  CHECK(page.has_value() && page->keys.size() == 1 && page->keys[0] == key);
+  CHECK(page.has_value() && page->keys.size() == 1 && page->keys[0] == text);
   CHECK(!absl::StrContains(StatusOfError(400, ParseError(text), {}).message(), '\n'));
   if (const auto url = admin::Url::Parse(text)) CHECK(admin::Url::Parse(url->Text()) == url);
 }

@@ -1,66 +1,107 @@
 #include "admin/store/visit_xml.h"
 
-#include <expat.h>
-
-#include <climits>
-#include <memory>
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/strings/ascii.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_format.h"
 
 namespace slotmesh::backup {
 namespace {
 
-struct XmlWalk {
-  static XmlWalk& Of(void* context) { return *static_cast<XmlWalk*>(context); }
-
-  XML_Parser parser;
-  absl::FunctionRef<void(std::string_view, std::string_view)> visit;
-  std::string path = {};
-  std::string text = {};
-};
-
-void OnElementStart(void* context, const char* name, const char** /*attributes*/) {
-  XmlWalk::Of(context).path.append("/").append(name);
-  XmlWalk::Of(context).text.clear();
+bool SkipPrefix(std::string_view* xml, std::string_view prefix) {
+  if (!xml->starts_with(prefix)) return false;
+  xml->remove_prefix(prefix.size());
+  return true;
 }
 
-void OnElementEnd(void* context, const char* /*name*/) {
-  XmlWalk& walk = XmlWalk::Of(context);
-  walk.visit(walk.path, walk.text);
-  walk.path.resize(walk.path.rfind('/'));
-  walk.text.clear();
+// Removes `end` too. Absent if it is missing.
+std::optional<std::string_view> TakeUntil(std::string_view* xml, std::string_view end) {
+  const size_t size = xml->find(end);
+  if (size == std::string_view::npos) return std::nullopt;
+  const std::string_view taken = xml->substr(0, size);
+  xml->remove_prefix(size + end.size());
+  return taken;
 }
 
-void OnCharacters(void* context, const char* text, int size) {
-  XmlWalk::Of(context).text.append(text, static_cast<size_t>(size));
+// `name` stood between "&" and ";".
+bool AppendReference(std::string_view name, std::string* text) {
+  constexpr std::pair<std::string_view, char> kEntities[] = {
+      {"quot", '"'}, {"amp", '&'}, {"lt", '<'}, {"gt", '>'}, {"apos", '\''}};
+  for (const auto& [entity, character] : kEntities) {
+    if (name != entity) continue;
+    *text += character;
+    return true;
+  }
+  if (!SkipPrefix(&name, "#")) return false;
+  const int base = SkipPrefix(&name, "x") ? 16 : 10;
+  uint32_t code = 0;
+  const auto [end, error] = std::from_chars(name.begin(), name.end(), code, base);
+  std::string utf8;
+  if (error != std::errc() || end != name.end() ||
+      !absl::CUnescape(absl::StrFormat("\\U%08x", code), &utf8)) {
+    return false;
+  }
+  *text += utf8;
+  return true;
 }
 
-// A document type could define entities that expand to gigabytes.
-void OnDocumentType(void* context, const char*, const char*, const char*, int) {
-  XML_StopParser(XmlWalk::Of(context).parser, /*resumable=*/XML_FALSE);
+bool AppendCharacters(std::string_view raw, std::string* text) {
+  while (const auto plain = TakeUntil(&raw, "&")) {
+    *text += *plain;
+    if (!AppendReference(TakeUntil(&raw, ";").value_or(""), text)) return false;
+  }
+  *text += raw;
+  return true;
+}
+
+std::string_view ElementName(std::string_view tag) {
+  size_t size = 0;
+  while (size < tag.size() && tag[size] != '/' && !absl::ascii_isspace(tag[size])) ++size;
+  return tag.substr(0, size);
 }
 
 }  // namespace
 
 bool VisitXml(std::string_view xml,
               absl::FunctionRef<void(std::string_view path, std::string_view text)> visit) {
-  // A server may keep a slow reply alive with white space, which XML forbids before its
-  // declaration.
-  xml = ToStd(absl::StripLeadingAsciiWhitespace(ToAbsl(xml)));
-  if (xml.empty() || xml.size() > INT_MAX) return false;
-  const std::unique_ptr<XML_ParserStruct, decltype(&XML_ParserFree)> parser(
-      XML_ParserCreate(nullptr), &XML_ParserFree);
-  CHECK(parser != nullptr);
-  XmlWalk walk{parser.get(), visit};
-  XML_SetUserData(walk.parser, &walk);
-  XML_SetElementHandler(walk.parser, &OnElementStart, &OnElementEnd);
-  XML_SetCharacterDataHandler(walk.parser, &OnCharacters);
-  XML_SetStartDoctypeDeclHandler(walk.parser, &OnDocumentType);
-  return XML_Parse(walk.parser, xml.data(), static_cast<int>(xml.size()), /*isFinal=*/XML_TRUE) ==
-         XML_STATUS_OK;
+  SkipPrefix(&xml, "\xEF\xBB\xBF");
+  std::string path;
+  std::string text;
+  while (const auto raw = TakeUntil(&xml, "<")) {
+    if (path.empty() && !std::ranges::all_of(*raw, absl::ascii_isspace)) return false;
+    if (!AppendCharacters(*raw, &text)) return false;
+    if (SkipPrefix(&xml, "!")) {
+      const bool comment = SkipPrefix(&xml, "--");
+      if (!comment && !SkipPrefix(&xml, "[CDATA[")) return false;
+      const auto content = TakeUntil(&xml, comment ? "-->" : "]]>");
+      if (!content.has_value()) return false;
+      if (!comment) text += *content;
+      continue;
+    }
+    std::string_view tag = TakeUntil(&xml, ">").value_or("");
+    if (tag.starts_with('?')) continue;
+    const bool closes = SkipPrefix(&tag, "/");
+    const std::string_view name = ElementName(tag);
+    if (name.empty()) return false;
+    if (!closes) {
+      path.append("/").append(name);
+      text.clear();
+      if (!tag.ends_with('/')) continue;
+    }
+    const size_t slash = path.rfind('/');
+    if (slash == path.npos || std::string_view(path).substr(slash + 1) != name) return false;
+    visit(path, text);
+    path.resize(slash);
+    text.clear();
+    if (path.empty()) return true;
+  }
+  return false;
 }
 
 }  // namespace slotmesh::backup

@@ -1,6 +1,7 @@
-// Reads the texts of an XML document with Expat, in one pass and without a tree.
+// Reads the texts of an XML document in one pass, without a tree and without recursion.
 //
-// It ignores attributes, and refuses a document type. A pure function.
+// It ignores attributes, and refuses a document type. A pure function. Debian's Expat needs glibc
+// 2.36, which is more than the archive may demand.
 #ifndef SLOTMESH_ADMIN_STORE_VISIT_XML_H_
 #define SLOTMESH_ADMIN_STORE_VISIT_XML_H_
 
