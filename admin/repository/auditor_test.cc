@@ -41,5 +41,14 @@ TEST(AuditorTest, Safety49ALongLogCostsFewRequestsAndItsLostSegmentIsFound) {
   EXPECT_FALSE(auditor.Run(repository, upload())->base.has_value());
 }
 
+TEST(AuditorTest, NoSegmentGoesIntoARepositoryThatHasReplacedTheOpenOne) {
+  MemoryStore store;
+  Repository local = store.Open(std::string(kRepositoryIdBytes, 'l')).value();
+  store.objects.clear();
+  ASSERT_TRUE(store.Open(std::string(kRepositoryIdBytes, 's')).ok());
+  EXPECT_FALSE(StoreSegment(local, {kStandaloneShard, {.end = 1}, "x"}).ok());
+  EXPECT_EQ(store.objects.size(), 1U);
+}
+
 }  // namespace
 }  // namespace slotmesh::backup

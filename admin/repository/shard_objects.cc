@@ -128,8 +128,9 @@ absl::StatusOr<ShardObjects> ReadShardOutline(Repository& repository, const std:
 absl::Status StoreSegment(Repository& repository, const SegmentContent& content) {
   const ShardFolders folders(content.shard);
   const std::string name = content.segment.Name();
-  absl::Status status;
-  if (content.segment.has_states)
+  // A segment with another id looks sound in a listing. If this node then dies, none rewrites it.
+  absl::Status status = repository.CheckIdentity();
+  if (status.ok() && content.segment.has_states)
     status = repository.Put(StrCat(folders.states, "/", name), ToJson(content.states));
   if (status.ok())
     status = repository.Put(StrCat(folders.log, "/", name), content.bytes, Compression::kZstd);
