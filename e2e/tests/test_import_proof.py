@@ -4,7 +4,6 @@ import contextlib
 import os
 import re
 import time
-import unittest
 
 from benchmark.contenders import formed
 from harness.copies import (
@@ -265,15 +264,15 @@ class ImportSourceTest(ProofCase):
         self.end(tool, 0, SUCCESS)
         self.assertEqual(strings_of(self.new), strings_of(self.old))
 
-    @unittest.skipUnless(rounds(0, nightly=1), "needs 4 GB of memory; --nightly runs it")
-    def test_a_value_above_512_mb_is_read_and_copied(self) -> None:
+    def test_a_huge_value_is_read_and_copied(self) -> None:
+        megabytes = rounds(70, nightly=520)  # The second exceeds a request, and needs 4 GB.
         self.old.call("CONFIG", "SET", "rdbcompression", "no")
         with self.old.connect() as connection:
-            for field in range(520):
+            for field in range(megabytes):
                 connection.call("HSET", "huge", field, bytes(1 << 20))
         self.expect(1, "1 missing", "compare")
         self.expect(0, "Verified", "import", "--once", "--verify")
-        self.assertEqual(self.new.call("HLEN", "huge"), 520)
+        self.assertEqual(self.new.call("HLEN", "huge"), megabytes)
 
 
 class CompareTest(ProofCase):
