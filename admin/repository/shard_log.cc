@@ -189,7 +189,10 @@ std::optional<ShardLog::Place> ShardLog::Locate(int64_t ms) const {
   const Segment& segment = segments[next - 1];
   const bool before_hole = next < segments.size() && segments[next].begin > segment.end;
   if (ms > segment.last_ms && before_hole && segment.end < run->limit) return std::nullopt;
-  uint64_t offset = ms >= segment.last_ms ? segment.end : segment.begin;
+  // An earlier segment that overlaps this one may have ended by `ms`.
+  const size_t ended =
+      std::min(next, CountWhile(segments, [ms](const Segment& one) { return one.last_ms <= ms; }));
+  uint64_t offset = std::max(segment.begin, ended == 0 ? 0 : segments[ended - 1].end);
   const size_t states =
       CountWhile(run->states, [ms](const StateChange& one) { return one.ms <= ms; });
   // The state of a base does not count, because a replica's base may follow its last mark.

@@ -85,6 +85,13 @@ TEST_F(ShardLogTest, ARestartLeavesAGapOnlyIfTheEarlierLogLacksItsEnd) {
   EXPECT_EQ(ShardLog(objects_).Holes().size(), 1U);
 }
 
+TEST_F(ShardLogTest, AnOverlappingSegmentHidesNoBase) {
+  Record(kFirst, 10);
+  objects_.bases[0].name = {{kFirst, 4800}, 104'800};
+  objects_.segments.push_back({kFirst, 4500, 5500, 104'500, 105'499});
+  EXPECT_EQ(RunAt(104'999), kFirst);
+}
+
 TEST_F(ShardLogTest, ALostSegmentOnEitherSideOfAForkIsAHole) {
   Record({0, 1, 110'000}, 10, {.fork = Record(kFirst, 10)});
   EXPECT_TRUE(ShardLog(objects_).Holes().empty());

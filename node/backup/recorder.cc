@@ -241,7 +241,7 @@ void Recorder::ConfigureWorkers() {
   housekeeper_.worker().Configure(access_);
   surveyor_.worker().Configure(access_);
   housekeeper_.set_rate_limit(config.backup_rate_limit);
-  access_.sets_up = machine_.leads() && IsLead(*machine_.state());
+  access_.sets_up = machine_.sets_up();
   uploader_.worker().Configure(access_);
 }
 

@@ -50,6 +50,9 @@ RecordingOutput RecordingMachine::OnTick(const RecordingTick& tick) {
   TakeResults(tick, &out);
   if (tick.state.has_value() && tick.may_mark) Lead(tick, *tick.state, &out);
   if (state_.has_value()) PlanWork(tick, *state_, &out);
+  // A suspension ends only when a repository has taken the spool.
+  sets_up_ =
+      tick.state.has_value() && IsLead(*tick.state) && (leads() || mode_ == Mode::kSuspended);
   WatchErrors(tick, &out);
   return out;
 }

@@ -71,6 +71,8 @@ class RecordingMachine {
   bool base_pending() const { return bases_.pending(); }
   // The last state that a mark of the chain has carried. May be null.
   const backup::ShardState* state() const { return state_.has_value() ? &*state_ : nullptr; }
+  // True if this node is to create a missing repository.
+  bool sets_up() const { return sets_up_; }
   // True if this node is to store the cluster's users and settings.
   bool keeps_cluster_record() const;
   BackupStatus Status(const StreamPoint& now, bool connected) const;
@@ -103,6 +105,7 @@ class RecordingMachine {
 
   Mode mode_ = Mode::kIdle;
   RecordingSettings settings_;
+  bool sets_up_ = false;
   Past past_;  // Empty from the first chain on.
 
   backup::Mark mark_;  // The last one, without its state.

@@ -106,6 +106,14 @@ TEST_F(RecordingMachineTest, Safety50ACopyYieldsUntilAnOperatorDemandsABase) {
   EXPECT_TRUE(Step().takes_base);
 }
 
+TEST_F(RecordingMachineTest, ASuspendedLeadStillSetsUpAnEmptiedRepository) {
+  tick_.state = {.shard = backup::kStandaloneShard, .shards = {backup::kStandaloneShard}};
+  tick_.spool.bytes = tick_.settings.spool_limit_bytes + 1;
+  Step();
+  EXPECT_EQ(machine_.mode(), Mode::kSuspended);
+  EXPECT_TRUE(machine_.sets_up());
+}
+
 TEST_F(RecordingMachineTest, ANewReplicaCausesAnUpload) {
   EXPECT_EQ(Step().seal, RecordingOutput::Seal::kNo);
   ++tick_.now.attachments;

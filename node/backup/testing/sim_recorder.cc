@@ -171,8 +171,8 @@ void SimRecorder::BeginSnapshot() {
 
 absl::Status SimRecorder::Work() {
   if (!repository_.has_value()) {
-    const bool sets_up = machine_.leads() && IsLead(*machine_.state());
-    auto opened = site_.store.Open(sets_up ? std::string(backup::kRepositoryIdBytes, 'n') : "");
+    auto opened =
+        site_.store.Open(machine_.sets_up() ? std::string(backup::kRepositoryIdBytes, 'n') : "");
     if (!opened.ok()) return opened.status();
     repository_.emplace(*std::move(opened));
   }
