@@ -140,7 +140,7 @@ void ShardLog::BridgePauses(int64_t longest_ms) {
     const Run& later = runs_[tenures_[i].run];
     if (tenures_[i].first_ms == later.id.start_ms &&
         later.id.start_ms - tenures_[i - 1].last_ms <= longest_ms &&
-        Adjoins(runs_[tenures_[i - 1].run], later))
+        Adjoins(runs_[tenures_[i - 1].run], later) && Find(tenures_[i - 1].last_ms).has_value())
       tenures_[i - 1].last_ms = later.id.start_ms - 1;
   }
 }

@@ -122,6 +122,7 @@ World::World(uint64_t seed, const OldLogic& old)
   site_.store.fails = [this] { return failing_percent_ > 0 && site_.Chance(failing_percent_); };
   site_.prune = [this](const std::vector<std::string>& expired) {
     ++outcome_.prunings;
+    Narrate(StrCat("pruning from ", expired.front(), " to ", expired.back()));
     Judge(model_.CheckPruning(expired));
   };
   TakeSnapshots();
