@@ -77,8 +77,9 @@ absl::Status ShardReader::AddStates(const Segment& segment, const Names& sorted_
   const bool is_first = objects_.states.empty() || objects_.states.back().run != segment.run;
   if (wanted == StatesToRead::kFirstOfEachRun && !is_first) return absl::OkStatus();
   auto changes = Get<std::vector<StateChange>>(name);
-  if (changes.ok()) objects_.states.push_back({segment.run, *std::move(changes)});
-  return changes.status();
+  if (!changes.ok()) return changes.status();
+  objects_.states.push_back({segment.run, *std::move(changes)});
+  return absl::OkStatus();
 }
 
 absl::StatusOr<ShardObjects> ShardReader::Read(StatesToRead wanted) && {
