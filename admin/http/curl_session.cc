@@ -55,7 +55,7 @@ class SigpipeShield {
   sigset_t before_{};
 };
 
-// What libcurl's callbacks work on during one request.
+// The state of one request, for libcurl's callbacks.
 struct CurlTransfer {
   const HttpCall& call;
   const std::function<bool()>& cancelled;

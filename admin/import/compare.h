@@ -30,7 +30,7 @@ struct SidesCompared {
   Differences differences;
   bool skips_libraries = false;  // A side denies their list.
   bool omits_whole_databases = false;
-  // What the destination lacks besides data. Empty if a side denies the list.
+  // The names that only the source has. Empty if a side denies the list.
   std::set<std::string> users;
   std::set<std::string> modules;
   std::set<std::string> indexes;

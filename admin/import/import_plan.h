@@ -19,7 +19,7 @@ struct ImportPlan {
   CopyRules rules;
   bool skips_libraries = false;
   bool mirrors_libraries = false;
-  // What a mirror deletes.
+  // A mirror deletes these keys and libraries.
   uint64_t extra_keys = 0;
   std::set<std::string> extra_libraries;
 };

@@ -66,7 +66,7 @@ class KeyComparer {
                        Sink sink);
 
  private:
-  // What one thread reads with.
+  // The readers of one thread.
   struct Lane {
     Lane(const CopySide& from, const CopySide& to, const ReadEnvironment& environment)
         : source(from, environment), destination(to, environment) {}

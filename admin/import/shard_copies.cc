@@ -134,7 +134,7 @@ absl::Status ShardCopies::HandOver(const HostPort& server, std::vector<std::stri
   return absl::OkStatus();
 }
 
-// What is new of this server's slots is copied by its copy, behind that of the owner before.
+// A server's copy takes its new slots once the previous owner's copy has written what it read.
 bool ShardCopies::Take(const CopySide::Part& shard) {
   Worker& own = WorkerFor(shard.server);
   const slots::SlotSet come = shard.slots - own.slots;

@@ -33,7 +33,7 @@ namespace slotmesh::admin {
 
 class ShardCopy;
 
-// What an import may do to the keys that the destination already has.
+// An import's rules for the keys that the destination already has.
 struct CopyRules {
   // True if the destination keeps the keys of this database that the source never had.
   bool Spares(int database) const { return replace || spared_databases.contains(database); }
@@ -43,7 +43,7 @@ struct CopyRules {
   std::set<int> spared_databases;  // At the start, only the destination had keys in them.
 };
 
-// What the copies of one import share. The plain fields are set before any copy runs.
+// The shared state of one import's copies. The plain fields are set before any copy runs.
 struct ImportShared {
   static constexpr size_t kBusyKeysMax = 20;
 

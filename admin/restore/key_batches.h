@@ -67,7 +67,7 @@ class KeyBatches {
   size_t bytes_ = 0;
   uint64_t existing_ = 0;
   std::string first_existing_;
-  // Of the batch that is under way: its states, their number, and the keys that it finds.
+  // The states of the batch that is under way, their number, and the keys that it finds.
   std::vector<KeyState> sent_states_;
   size_t sent_ = 0;
   std::vector<std::string> found_;

@@ -40,7 +40,7 @@ class RecordingMachine {
   enum class Mode : uint8_t { kIdle, kFollowing, kLeading, kSuspended, kYielded, kClosed };
   using Output = RecordingOutput;
 
-  // What the node's last process has left.
+  // The end of the recording of the node's last process.
   struct Past {
     std::optional<backup::Segment> last;  // It ends with the last mark that was spooled.
     bool intact = false;                  // The chain lasted until the process ended.

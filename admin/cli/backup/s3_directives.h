@@ -13,7 +13,7 @@
 namespace slotmesh::admin {
 
 // Adds the directives `backup-s3-*` to *settings, and warns of variables that the nodes do not get.
-// What is not set returns to the nodes' own value, unless the recording only `changes`.
+// An unset option returns to the nodes' own value, unless the recording only `changes`.
 absl::Status AddS3Directives(const backup::StoreOptions& options, const Recording& recording,
                              bool changes, const CliEnvironment& environment,
                              Recording::Settings* settings);
