@@ -7,7 +7,7 @@
 #include "node/journal/journal.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::functions {
 namespace {

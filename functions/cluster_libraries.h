@@ -102,7 +102,7 @@ class ClusterLibraries : public LibraryAuthority {
   Functions& functions_;
   node::ClusterState& state_;
   node::Engine& engine_;
-  node::Log& log_;
+  Log& log_;
   std::map<std::string, slots::LibraryDigest> loaded_;
   std::shared_ptr<const ledger::View> followed_;
   std::shared_ptr<const ledger::View> noted_;  // Its changes are in echoes_.

@@ -10,7 +10,7 @@
 #include "node/commands/testing/test_engine.h"
 #include "node/engine/script_run.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::functions {
 namespace {
@@ -23,7 +23,7 @@ std::string Text(const std::string& name, const std::string& function = "f",
                 "', function() return ", answer, " end)");
 }
 
-class NoLog : public node::Log {
+class NoLog : public Log {
  public:
   void Write(Severity, std::string_view) override {}
 };

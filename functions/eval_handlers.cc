@@ -4,7 +4,7 @@
 #include "functions/handlers.h"
 #include "functions/key_count.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::functions {
 namespace {

@@ -9,7 +9,7 @@
 #include "functions/key_count.h"
 #include "functions/library_dump.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::functions {
 namespace {

@@ -9,8 +9,8 @@
 #include "node/engine/script_run.h"
 #include "node/resp/errors.h"
 #include "node/resp/glob.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::functions {
 namespace {
@@ -105,7 +105,7 @@ void FunctionStats(node::CommandContext& ctx, node::Args) {
     reply.Bulk("command");
     reply.BulkStrings(run->request);
     reply.Bulk("duration_ms");
-    reply.Integer((ctx.engine().clock.MonotonicNanos() - run->begin_ns) / node::kNanosPerMilli);
+    reply.Integer((ctx.engine().clock.MonotonicNanos() - run->begin_ns) / kNanosPerMilli);
   }
   Functions& functions = ctx.family<Functions>();
   reply.Bulk("engines");

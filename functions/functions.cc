@@ -10,8 +10,8 @@
 #include "node/engine/script_run.h"
 #include "node/engine/too_few_copies.h"
 #include "node/journal/journal.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::functions {
 namespace {

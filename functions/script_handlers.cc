@@ -9,7 +9,7 @@
 #include "node/engine/reply_from_all.h"
 #include "node/engine/script_run.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::functions {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "node/cluster/link/little_endian.h"
-#include "slots/varint.h"
+#include "slots/base/varint.h"
 
 namespace slotmesh::functions {
 namespace {

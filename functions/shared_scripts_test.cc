@@ -9,8 +9,8 @@
 #include <optional>
 
 #include "functions/testing/fake_engine.h"
+#include "slots/base/strings.h"
 #include "slots/cluster_size.h"
-#include "slots/strings.h"
 
 namespace slotmesh::functions {
 namespace {

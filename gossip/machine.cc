@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/random/distributions.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 #include "slots/cluster_size.h"
 
 namespace slotmesh::gossip {

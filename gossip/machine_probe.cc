@@ -4,7 +4,7 @@
 
 #include "absl/random/distributions.h"
 #include "gossip/machine.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::gossip {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::gossip {
 

@@ -1,6 +1,6 @@
 #include "gossip/update_queue.h"
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::gossip {
 

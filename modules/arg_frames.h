@@ -12,7 +12,7 @@
 
 #include "modules/string.h"
 #include "node/resp/args.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::modules {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "modules/process.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "node/resp/split_args.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <thread>
 
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::modules {
 
@@ -37,7 +37,7 @@ class CallbackWatch {
     int looks_ = 0;
   };
 
-  explicit CallbackWatch(node::Log& log) : log_(log) {}
+  explicit CallbackWatch(Log& log) : log_(log) {}
   ~CallbackWatch();
 
  private:
@@ -45,7 +45,7 @@ class CallbackWatch {
 
   void Run();
 
-  node::Log& log_;
+  Log& log_;
   std::mutex mutex_;  // Guards running_, its looks_ and stopping_.
   std::condition_variable stop_;
   Scope* running_ = nullptr;

@@ -7,8 +7,8 @@
 #include "modules/context.h"
 #include "modules/modules.h"
 #include "node/resp/errors.h"
+#include "slots/base/strings.h"
 #include "slots/key_spec.h"
-#include "slots/strings.h"
 
 namespace slotmesh::modules {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_split.h"
 #include "node/registry/argument_notation.h"
+#include "slots/base/strings.h"
 #include "slots/key_spec.h"
-#include "slots/strings.h"
 
 namespace slotmesh::modules {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "modules/blocked_client.h"
 #include "modules/modules.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 using slotmesh::modules::AutoFreed;
 

@@ -12,7 +12,7 @@
 #include "modules/process.h"
 #include "modules/string.h"
 #include "node/engine/engine.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 using slotmesh::modules::IoOpcode;
 using slotmesh::modules::LazyName;

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "modules/elf_symbols.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view file(reinterpret_cast<const char*>(data), size);

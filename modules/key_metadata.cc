@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "modules/io.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 

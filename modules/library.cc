@@ -13,7 +13,7 @@
 #include "modules/elf_symbols.h"
 #include "modules/memory_library.h"
 #include "node/persist/mapped_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 namespace {

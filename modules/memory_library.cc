@@ -9,7 +9,7 @@
 #include <cstring>
 #include <iterator>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 // The program's own ELF header. The linker defines this name.
 extern "C" const Elf64_Ehdr __ehdr_start;  // NOLINT

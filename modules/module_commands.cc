@@ -9,7 +9,7 @@
 #include "node/commands/common/local_client.h"
 #include "node/dispatch/every_node.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 namespace {

@@ -6,7 +6,7 @@
 #include "absl/strings/str_split.h"
 #include "modules/string.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 namespace {

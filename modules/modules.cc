@@ -21,8 +21,8 @@
 #include "modules/process.h"
 #include "modules/shared_functions.h"
 #include "node/engine/request_filter.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -134,7 +134,7 @@ pid_t Modules::Fork() {
   } else {
     ++host_.engine.stats.forks;
     host_.engine.stats.latest_fork_micros =
-        (host_.engine.clock.MonotonicNanos() - begin_ns) / node::kNanosPerMicro;
+        (host_.engine.clock.MonotonicNanos() - begin_ns) / kNanosPerMicro;
   }
   return child;
 }

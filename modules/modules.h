@@ -32,8 +32,8 @@
 #include "node/commands/server/server.h"
 #include "node/config/config_store.h"
 #include "node/dispatch/dispatcher.h"
-#include "node/stats/log.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/log.h"
+#include "slots/base/posted_tasks.h"
 
 struct RedisModuleCommand;
 
@@ -59,7 +59,7 @@ struct Host {
   node::ClientTable& clients;
   node::ConfigStore& settings;
   node::Persistence& persistence;
-  node::Log& log;
+  Log& log;
   TaskPoster post;  // To the engine thread, from any.
   std::function<void(std::chrono::nanoseconds, std::function<void()>)> post_after;
   std::string version;  // Of slotmesh: "1.2.3".

@@ -2,7 +2,7 @@
 
 #include <atomic>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::modules {
 namespace {

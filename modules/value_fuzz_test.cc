@@ -10,7 +10,7 @@
 #include "node/codec/dump.h"
 #include "node/codec/rdb_reader.h"
 #include "node/types/module_values.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::modules {
 namespace {

@@ -5,6 +5,7 @@ cc_folder(
     name = "slots",
     optimise = HOTTEST,
     deps = [
+        "//slots/base",
         "@absl",
         "@xxhash",
     ],

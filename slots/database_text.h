@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "slots/base/strings.h"
 #include "slots/slot_set.h"
-#include "slots/strings.h"
 #include "slots/whole_slots.h"
 
 namespace slotmesh::slots {

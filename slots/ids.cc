@@ -3,7 +3,7 @@
 #include <cstring>
 
 #include "absl/random/distributions.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::slots {
 namespace {

@@ -4,8 +4,8 @@
 #include <limits>
 #include <optional>
 
+#include "slots/base/strings.h"
 #include "slots/key_count.h"
-#include "slots/strings.h"
 
 namespace slotmesh::slots {
 namespace {

@@ -21,7 +21,7 @@
 
 #include "absl/container/inlined_vector.h"
 #include "absl/types/span.h"
-#include "slots/bitmask.h"
+#include "slots/base/bitmask.h"
 
 namespace slotmesh::slots {
 

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "absl/types/span.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::slots {
 namespace {

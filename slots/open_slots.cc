@@ -1,6 +1,6 @@
 #include "slots/open_slots.h"
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::slots {
 

@@ -1,7 +1,7 @@
 #include "slots/redirect.h"
 
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::slots {
 namespace {

@@ -12,7 +12,7 @@
 #include <type_traits>
 
 #include "absl/functional/function_ref.h"
-#include "slots/bitmask.h"
+#include "slots/base/bitmask.h"
 #include "slots/ids.h"
 #include "slots/open_slots.h"
 #include "slots/slot_map.h"

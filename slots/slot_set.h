@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 #include "slots/ids.h"
 #include "slots/whole_slots.h"
 

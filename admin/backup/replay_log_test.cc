@@ -8,7 +8,7 @@
 #include "admin/repository/marks.h"
 #include "gtest/gtest.h"
 #include "node/resp/request_text.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

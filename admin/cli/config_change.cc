@@ -5,8 +5,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "admin/cli/render.h"
-#include "admin/view/plain_text.h"
-#include "admin/view/text_file.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/text_file.h"
 
 namespace slotmesh::admin {
 

@@ -12,9 +12,9 @@
 #include "admin/cli/members.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
-#include "admin/view/plain_text.h"
 #include "node/config/directives.h"
 #include "node/resp/glob.h"
+#include "slots/base/plain_text.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -9,7 +9,7 @@
 #include "admin/cli/table.h"
 #include "admin/session/choose.h"
 #include "admin/view/json_output.h"
-#include "admin/view/plain_text.h"
+#include "slots/base/plain_text.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -15,8 +15,8 @@
 #include "admin/session/choose.h"
 #include "admin/view/ownership_text.h"
 #include "node/resp/numbers.h"
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -7,7 +7,7 @@
 #include "admin/rpc/wire_finding.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace diagnosis {

@@ -6,7 +6,7 @@
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "gossip/bus/refusal.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin::diagnosis {
 namespace {

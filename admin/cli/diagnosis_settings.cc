@@ -9,7 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "admin/cli/diagnosis_parts.h"
 #include "admin/session/choose.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin::diagnosis {
 namespace {

@@ -17,7 +17,7 @@
 #include "admin/import/evictions.h"
 #include "admin/import/import.h"
 #include "admin/restore/import_file.h"
-#include "admin/view/plain_text.h"
+#include "slots/base/plain_text.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -10,8 +10,8 @@
 #include "absl/strings/str_join.h"
 #include "admin/import/evictions.h"
 #include "admin/view/json_output.h"
-#include "admin/view/plain_text.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "admin/http/https_get.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -23,7 +23,7 @@
 #include "admin/cli/commands.h"
 #include "node/cluster/driver/resolver.h"
 #include "node/persist/check_tools.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "admin/session/choose.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -14,7 +14,7 @@
 #include "admin/cli/table.h"
 #include "admin/rpc/wire_names.h"
 #include "admin/session/choose.h"
-#include "admin/view/plain_text.h"
+#include "slots/base/plain_text.h"
 #include "slots/database_text.h"
 #include "slots/slot_set.h"
 

@@ -5,8 +5,8 @@
 #include "absl/strings/str_cat.h"
 #include "admin/cli/render.h"
 #include "admin/session/choose.h"
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "absl/strings/numbers.h"
 #include "admin/cli/standalone_status.h"
-#include "admin/view/plain_text.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

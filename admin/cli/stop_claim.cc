@@ -7,7 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "admin/diagnosis/finding.h"
 #include "admin/session/choose.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

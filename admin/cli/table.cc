@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "admin/view/plain_text.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
+#include "slots/base/plain_text.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -9,8 +9,8 @@
 #include "admin/cli/config_change.h"
 #include "admin/cli/config_report.h"
 #include "admin/cli/members.h"
-#include "admin/view/text_file.h"
 #include "node/cluster/link/shared_config.h"
+#include "slots/base/text_file.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -9,7 +9,7 @@
 #include "admin/diagnosis/check_standalone.h"
 #include "admin/view/json_output.h"
 #include "admin/view/ownership_text.h"
-#include "admin/view/plain_text.h"
+#include "slots/base/plain_text.h"
 #include "slots/database_text.h"
 
 namespace slotmesh::admin {

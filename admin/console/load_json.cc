@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "admin/view/plain_text.h"
+#include "slots/base/plain_text.h"
 
 namespace slotmesh::admin {
 namespace {

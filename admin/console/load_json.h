@@ -1,6 +1,6 @@
 // The reports of admin/load/ as JSON, for the console and for `slotmesh -o json`. Pure functions.
 //
-// A user's bytes become printable text (admin/view/plain_text.h). Fields may be added, never
+// A user's bytes become printable text (slots/base/plain_text.h). Fields may be added, never
 // renamed.
 #ifndef SLOTMESH_ADMIN_CONSOLE_LOAD_JSON_H_
 #define SLOTMESH_ADMIN_CONSOLE_LOAD_JSON_H_

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

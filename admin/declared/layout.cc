@@ -9,7 +9,7 @@
 #include "admin/declared/roster.h"
 #include "admin/operations/operations.h"
 #include "admin/view/voters.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

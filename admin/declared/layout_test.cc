@@ -11,7 +11,7 @@
 #include "admin/view/standing.h"
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

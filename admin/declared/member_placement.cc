@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

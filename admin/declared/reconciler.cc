@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "admin/operations/operations.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

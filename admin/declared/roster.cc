@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "admin/diagnosis/shard_health.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

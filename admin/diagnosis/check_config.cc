@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "admin/diagnosis/check_parts.h"
-#include "admin/view/plain_text.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin::check {
 namespace {

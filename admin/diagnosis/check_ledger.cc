@@ -4,7 +4,7 @@
 #include "absl/strings/str_join.h"
 #include "admin/diagnosis/check_parts.h"
 #include "admin/view/voters.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin::check {
 namespace {

@@ -3,7 +3,7 @@
 #include <map>
 
 #include "admin/diagnosis/check_parts.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin::check {
 namespace {

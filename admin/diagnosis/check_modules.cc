@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "admin/diagnosis/check_parts.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin::check {
 

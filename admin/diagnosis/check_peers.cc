@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "admin/diagnosis/check_parts.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin::check {
 namespace {

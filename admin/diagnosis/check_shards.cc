@@ -5,8 +5,8 @@
 #include "admin/diagnosis/check_parts.h"
 #include "admin/diagnosis/shard_health.h"
 #include "admin/view/ownership_text.h"
-#include "admin/view/plain_text.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin::check {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "admin/diagnosis/check_parts.h"
 #include "admin/view/health_report.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -9,7 +9,7 @@
 #include "admin/view/testing/test_view.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "admin/diagnosis/check_parts.h"
 #include "admin/view/ownership_text.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin::check {
 

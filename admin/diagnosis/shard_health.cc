@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 

@@ -2,7 +2,7 @@
 
 #include <dlfcn.h>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

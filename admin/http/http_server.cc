@@ -19,7 +19,7 @@
 #include <thread>
 #include <utility>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -21,7 +21,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace boost::asio {
 class io_context;

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "admin/http/curl_session.h"
-#include "slots/host_port.h"
-#include "slots/strings.h"
+#include "slots/base/host_port.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 

@@ -10,7 +10,7 @@
 #include "node/codec/dump.h"
 #include "node/codec/rdb_writer.h"
 #include "node/types/load_value.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

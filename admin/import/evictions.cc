@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/view/info_fields.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 

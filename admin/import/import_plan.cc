@@ -8,7 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "admin/import/compare.h"
 #include "admin/import/library_copy.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

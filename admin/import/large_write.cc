@@ -7,7 +7,7 @@
 #include "admin/import/value_commands.h"
 #include "node/resp/errors.h"
 #include "node/resp/request_text.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -3,8 +3,8 @@
 #include "node/codec/crc64.h"
 #include "node/resp/errors.h"
 #include "node/resp/request_text.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -1,7 +1,7 @@
 #include "admin/import/patient_client.h"
 
 #include "node/resp/request_text.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 

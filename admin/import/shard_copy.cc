@@ -8,8 +8,8 @@
 #include "absl/strings/str_cat.h"
 #include "admin/import/key_match.h"
 #include "admin/import/side_reader.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "node/types/stream.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

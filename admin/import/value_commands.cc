@@ -7,7 +7,7 @@
 
 #include "admin/import/stream_commands.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

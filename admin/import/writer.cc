@@ -5,8 +5,8 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

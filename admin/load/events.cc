@@ -6,8 +6,8 @@
 #include <tuple>
 #include <utility>
 
-#include "slots/ledger/wire.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -45,7 +45,7 @@ void MergeEvent(ClusterEvent event, std::vector<ClusterEvent>* known) {
 
 }  // namespace
 
-// ledger::Writer and ledger::Reader find this function by argument-dependent lookup.
+// slots::Writer and slots::Reader find this function by argument-dependent lookup.
 template <typename Archive>
 void Fields(Archive& a, ClusterEvent& x) {
   auto kind = static_cast<uint8_t>(x.kind);
@@ -126,19 +126,19 @@ std::vector<ClusterEvent> EventHistory::Condensed() const {
 }
 
 std::string EncodeEvents(const EventHistory& history) {
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(kEventsVersion, history.log, history.events);
   writer.PutChecksum();
   return writer.Take();
 }
 
 std::optional<EventHistory> DecodeEvents(std::string_view bytes) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   uint8_t version = 0;
   EventHistory history;
   reader(version, history.log, history.events);
   const auto sum =
-      static_cast<uint32_t>(ledger::Checksum(bytes.substr(0, bytes.size() - reader.left())));
+      static_cast<uint32_t>(slots::Checksum(bytes.substr(0, bytes.size() - reader.left())));
   const bool valid = reader.GetFixed32() == sum && reader.Finish("events").ok() &&
                      version == kEventsVersion && history.events.size() <= EventHistory::kEventsMax;
   return valid ? std::optional(std::move(history)) : std::nullopt;

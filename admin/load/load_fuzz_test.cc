@@ -6,7 +6,7 @@
 
 #include "admin/load/events.h"
 #include "admin/load/reports.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::admin {
 namespace {

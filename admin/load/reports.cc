@@ -1,11 +1,11 @@
 #include "admin/load/reports.h"
 
+#include "slots/encoding.h"
 #include "slots/ledger/fields.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::admin {
 
-// ledger::Writer and ledger::Reader find these functions by argument-dependent lookup.
+// slots::Writer and slots::Reader find these functions by argument-dependent lookup.
 
 template <typename Archive>
 void CheckReportedSlot(Archive& a, slots::Slot slot) {
@@ -88,14 +88,14 @@ void Fields(Archive& a, LoadQuestion& x) {
 
 template <typename Report>
 std::string EncodeReport(const Report& report) {
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(report);
   return writer.Take();
 }
 
 template <typename Report>
 std::optional<Report> DecodeReport(std::string_view bytes) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   Report report;
   reader(report);
   return reader.ok() ? std::optional(std::move(report)) : std::nullopt;

@@ -1,6 +1,6 @@
 // The reports in which a node describes its load to the tool, the console and the rebalancer.
 //
-// They travel in the encoding of slots/ledger/wire.h. A later version may append fields to a whole
+// They travel in the encoding of slots/encoding.h. A later version may append fields to a whole
 // report, which this version skips, but not to the rows of its lists. Plain values. Every rate is
 // per second.
 #ifndef SLOTMESH_ADMIN_LOAD_REPORTS_H_

@@ -1,6 +1,6 @@
 #include "admin/monitoring/health_text.h"
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 

@@ -1,6 +1,6 @@
 #include "admin/monitoring/label_text.h"
 
-#include "admin/view/plain_text.h"
+#include "slots/base/plain_text.h"
 
 namespace slotmesh::admin {
 namespace {

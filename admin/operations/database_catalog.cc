@@ -4,8 +4,8 @@
 
 #include "admin/operations/operation.h"
 #include "admin/view/ownership_text.h"
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "admin/diagnosis/shard_health.h"
 #include "admin/operations/operations.h"
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "admin/load/totals.h"
-#include "admin/view/plain_text.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -8,9 +8,9 @@
 #include "admin/diagnosis/shard_health.h"
 #include "admin/operations/join_node.h"
 #include "admin/operations/operations.h"
+#include "slots/base/strings.h"
 #include "slots/cluster_size.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -5,7 +5,7 @@
 #include "admin/diagnosis/shard_health.h"
 #include "admin/view/member_name.h"
 #include "admin/view/ownership_text.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 

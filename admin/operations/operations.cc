@@ -9,10 +9,10 @@
 #include "admin/operations/join_node.h"
 #include "admin/operations/load_planner.h"
 #include "admin/view/voters.h"
+#include "slots/base/host_port.h"
+#include "slots/base/strings.h"
 #include "slots/cluster_size.h"
 #include "slots/database_text.h"
-#include "slots/host_port.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -4,8 +4,8 @@
 #include <string_view>
 #include <utility>
 
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

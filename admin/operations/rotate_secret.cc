@@ -1,7 +1,7 @@
 #include "admin/operations/rotate_secret.h"
 
 #include "admin/diagnosis/finding.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 

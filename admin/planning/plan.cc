@@ -6,8 +6,8 @@
 #include <numeric>
 #include <utility>
 
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "node/threads/in_parallel.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

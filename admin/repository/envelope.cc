@@ -8,7 +8,7 @@
 #include "absl/strings/strip.h"
 #include "admin/repository/compression.h"
 #include "admin/store/crypto.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

@@ -7,7 +7,7 @@
 #include "absl/strings/strip.h"
 #include "node/persist/aof_commands.h"
 #include "node/replication/stream_tap.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 

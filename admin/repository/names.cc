@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_split.h"
 #include "node/resp/numbers.h"
+#include "slots/base/strings.h"
 #include "slots/ids.h"
-#include "slots/strings.h"
 
 namespace slotmesh::backup {
 namespace {

@@ -5,15 +5,15 @@
 
 #include "admin/repository/names.h"
 #include "admin/store/open_store.h"
-#include "admin/view/text_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/text_file.h"
 
 namespace slotmesh::backup {
 namespace {
 
 absl::StatusOr<std::optional<EncryptionKey>> ReadKey(const std::string& path) {
   if (path.empty()) return std::nullopt;
-  const absl::StatusOr<std::string> text = admin::ReadSmallFile(path);
+  const absl::StatusOr<std::string> text = ReadSmallFile(path);
   const auto key = text.ok() ? EncryptionKey::FromText(*text) : text.status();
   if (key.ok()) return *key;
   return absl::InvalidArgumentError(

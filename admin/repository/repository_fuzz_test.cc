@@ -11,7 +11,7 @@
 #include "admin/repository/names.h"
 #include "admin/repository/records.h"
 #include "admin/repository/time_text.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::backup {
 namespace {

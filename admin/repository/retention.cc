@@ -7,7 +7,7 @@
 
 #include "admin/repository/contents.h"
 #include "admin/repository/shard_log.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "admin/repository/stored_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

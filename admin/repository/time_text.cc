@@ -6,8 +6,8 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
-#include "admin/view/plain_text.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {
@@ -55,8 +55,8 @@ absl::StatusOr<absl::Duration> SumOfUnits(std::string_view text, bool only_exact
     });
     if (has_number && unit != std::end(kTimeUnits)) sum += number * absl::Seconds(unit->seconds);
     if (!has_number || unit == std::end(kTimeUnits) || sum > kLongest) {
-      return absl::InvalidArgumentError(StrCat("'", admin::PrintableText(text),
-                                               "' is not a duration such as 30s, 10m, 24h or 7d"));
+      return absl::InvalidArgumentError(
+          StrCat("'", PrintableText(text), "' is not a duration such as 30s, 10m, 24h or 7d"));
     }
   } while (!rest.empty());
   return sum;
@@ -97,7 +97,7 @@ absl::StatusOr<int64_t> ParseMoment(std::string_view text, absl::Time now) {
       return absl::ToUnixMillis(time);
   }
   return absl::InvalidArgumentError(
-      StrCat("'", admin::PrintableText(text),
+      StrCat("'", PrintableText(text),
              "' is not a time with a zone, such as 2027-01-31T14:05:00Z, "
              "2027-01-31T15:05:00+01:00 or '10m ago'"));
 }

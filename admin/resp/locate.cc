@@ -13,7 +13,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "admin/view/member_name.h"
-#include "slots/host_port.h"
+#include "slots/base/host_port.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -16,7 +16,7 @@
 #include "absl/strings/cord.h"
 #include "absl/strings/match.h"
 #include "node/resp/request_text.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -14,7 +14,7 @@
 #include "node/persist/rdb_file_reader.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/numbers.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -77,7 +77,7 @@ void FilePass::OnAux(std::string_view name, std::string_view value) {
   if (name == "ctime") {
     const uint64_t seconds = node::ParseUint64(value).value_or(0);
     if (seconds > 0 && seconds <= UINT32_MAX) {
-      notes_.saved_ms = static_cast<int64_t>(seconds) * node::kMillisPerSecond;
+      notes_.saved_ms = static_cast<int64_t>(seconds) * kMillisPerSecond;
     }
   }
   if (name != node::kDatabaseRecordNote) return;

@@ -15,7 +15,7 @@
 #include "admin/restore/restore_modules.h"
 #include "admin/session/advice.h"
 #include "node/persist/rdb_file_reader.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 #include "slots/tenant_libraries.h"
 
 namespace slotmesh::admin {

@@ -16,7 +16,7 @@
 #include "gossip/bus/grpc_call.h"
 #include "gossip/bus/grpc_credentials.h"
 #include "gossip/bus/grpc_loop.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::admin {
 namespace {

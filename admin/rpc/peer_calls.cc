@@ -5,7 +5,7 @@
 
 #include "admin/rpc/admin.pb.h"
 #include "admin/rpc/client.h"
-#include "slots/host_port.h"
+#include "slots/base/host_port.h"
 
 namespace slotmesh::admin {
 namespace {

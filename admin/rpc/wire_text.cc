@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "admin/view/plain_text.h"
+#include "slots/base/plain_text.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -20,7 +20,7 @@
 #include "admin/service/planned_stop.h"
 #include "admin/view/ownership_text.h"
 #include "gossip/bus/grpc_call.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

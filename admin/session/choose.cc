@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "slots/host_port.h"
+#include "slots/base/host_port.h"
 
 namespace slotmesh::admin {
 

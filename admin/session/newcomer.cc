@@ -9,7 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

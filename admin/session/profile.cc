@@ -12,10 +12,10 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "admin/session/connect.h"
-#include "admin/view/text_file.h"
 #include "node/resp/split_args.h"
-#include "node/resp/text_lines.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/text_file.h"
+#include "slots/base/text_lines.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -96,7 +96,7 @@ absl::Status ReadPassword(ConnectOptions* options) {
 absl::StatusOr<OptionValues> ParseProfile(std::string_view text) {
   OptionValues values;
   int number = 0;
-  for (const std::string_view untrimmed : node::TextLines(text)) {
+  for (const std::string_view untrimmed : TextLines(text)) {
     ++number;
     const std::string_view line = ToStd(absl::StripAsciiWhitespace(ToAbsl(untrimmed)));
     if (line.empty() || line.starts_with('#')) continue;

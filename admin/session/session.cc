@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/session/advice.h"
 #include "admin/session/newcomer.h"
-#include "admin/view/text_file.h"
+#include "slots/base/text_file.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -3,8 +3,8 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
-#include "node/resp/text_lines.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/text_lines.h"
 
 namespace slotmesh::backup {
 namespace {
@@ -70,7 +70,7 @@ AwsFile AwsFile::Parse(std::string_view text) {
   std::string section;
   std::string parent;  // The last property, if it has no value. Deeper lines belong to it.
   size_t parent_indent = 0;
-  for (const std::string_view whole : node::TextLines(plain)) {
+  for (const std::string_view whole : TextLines(plain)) {
     absl::string_view line = absl::StripAsciiWhitespace(ToAbsl(whole));
     if (line.empty() || line.front() == '#' || line.front() == ';') continue;
     if (absl::ConsumePrefix(&line, "[")) {

@@ -6,8 +6,8 @@
 #include <initializer_list>
 
 #include "absl/strings/ascii.h"
-#include "admin/view/text_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/text_file.h"
 
 namespace slotmesh::backup {
 namespace {
@@ -29,7 +29,7 @@ std::string PathOfAwsFile(const AwsSettings& settings, const char* variable, con
 // A missing or forbidden file is empty. The latter updates *readable.
 absl::StatusOr<AwsFile> ReadAwsFile(const std::string& path, absl::Status* readable) {
   if (access(path.c_str(), F_OK) != 0) return AwsFile();
-  const absl::StatusOr<std::string> text = admin::ReadSmallFile(path, kAwsFileKilobytesMax);
+  const absl::StatusOr<std::string> text = ReadSmallFile(path, kAwsFileKilobytesMax);
   if (text.ok()) return AwsFile::Parse(*text);
   const absl::Status error =
       absl::InvalidArgumentError(StrCat("cannot use ", path, ": ", text.status().message()));

@@ -6,8 +6,8 @@
 #include "admin/store/credential_process.h"
 #include "admin/store/s3_replies.h"
 #include "admin/store/sigv4.h"
-#include "admin/view/text_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/text_file.h"
 
 namespace slotmesh::backup {
 namespace {
@@ -28,7 +28,7 @@ Fetched ReadDocument(const Document& document, Fetched (*parse)(std::string_view
 }
 
 Document ReadTokenFile(const std::string& path) {
-  const Document line = admin::ReadFirstLine(path);
+  const Document line = ReadFirstLine(path);
   if (line.ok()) return Unquoted(*line);
   return absl::FailedPreconditionError(
       StrCat("cannot read the token file ", path, ": ", line.status().message()));

@@ -11,8 +11,8 @@
 #include "admin/http/curl_session.h"
 #include "admin/store/testing/fake_machine.h"
 #include "gtest/gtest.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

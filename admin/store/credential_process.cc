@@ -13,7 +13,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "node/resp/split_args.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

@@ -4,9 +4,9 @@
 #include <optional>
 #include <utility>
 
-#include "admin/view/plain_text.h"
-#include "admin/view/text_file.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
+#include "slots/base/text_file.h"
 
 namespace slotmesh::backup {
 namespace {
@@ -17,8 +17,7 @@ using SourceOrError = absl::StatusOr<CredentialSource>;
 absl::Status NotSetUp() { return absl::NotFoundError(""); }
 
 absl::Status ProfileError(const std::string& name, std::string_view fault) {
-  return absl::InvalidArgumentError(
-      StrCat("the AWS profile '", admin::PrintableText(name), "' ", fault));
+  return absl::InvalidArgumentError(StrCat("the AWS profile '", PrintableText(name), "' ", fault));
 }
 
 const char* MissingKey(const S3Credentials& keys) {
@@ -40,12 +39,12 @@ CredentialSource::Role RoleOfProfile(const AwsSection& profile) {
 SourceOrError FromNamedFile(const AwsSettings& settings) {
   const std::string& path = settings.options().s3_credentials_file;
   if (path.empty()) return NotSetUp();
-  const absl::StatusOr<std::string> text = admin::ReadSmallFile(path);
+  const absl::StatusOr<std::string> text = ReadSmallFile(path);
   const S3Credentials keys = AwsFile::Parse(text.value_or("")).KeysOf(settings.ProfileName());
   if (keys.complete()) return CredentialSource{keys};
   const std::string cause =
       text.ok() ? StrCat("it has no ", MissingKey(keys), " for the profile '",
-                         admin::PrintableText(settings.ProfileName()),
+                         PrintableText(settings.ProfileName()),
                          "'. A role or a credential_process belongs in the config file of AWS")
                 : std::string(text.status().message());
   return absl::InvalidArgumentError(StrCat("cannot use the credentials file ", path, ": ", cause));

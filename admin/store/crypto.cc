@@ -8,7 +8,7 @@
 #include <array>
 #include <memory>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::backup {
 namespace {

@@ -14,7 +14,7 @@
 #include "absl/strings/escaping.h"
 #include "admin/store/crypto.h"
 #include "node/persist/output_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

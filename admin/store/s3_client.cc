@@ -7,7 +7,7 @@
 #include "admin/store/credential_fetch.h"
 #include "admin/store/crypto.h"
 #include "admin/store/sigv4.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

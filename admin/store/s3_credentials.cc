@@ -6,7 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "admin/store/visit_xml.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

@@ -5,8 +5,8 @@
 #include "absl/strings/str_replace.h"
 #include "admin/http/url.h"
 #include "admin/store/visit_xml.h"
-#include "admin/view/plain_text.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {
@@ -65,7 +65,7 @@ absl::Status StatusOfError(int http_status, const S3Error& error,
                                    message.empty() ? "" : ": ", message);
   return {IsTransient(http_status, error.code) ? absl::StatusCode::kUnavailable
                                                : absl::StatusCode::kFailedPrecondition,
-          admin::PrintableText(cause.substr(0, kCauseBytesMax))};
+          PrintableText(cause.substr(0, kCauseBytesMax))};
 }
 
 }  // namespace slotmesh::backup

@@ -9,7 +9,7 @@
 #include "admin/store/crypto.h"
 #include "admin/store/s3_client.h"
 #include "admin/store/s3_replies.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

@@ -8,7 +8,7 @@
 #include "admin/store/s3_client.h"
 #include "admin/store/testing/fake_machine.h"
 #include "gmock/gmock.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

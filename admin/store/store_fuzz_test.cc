@@ -11,8 +11,8 @@
 #include "admin/store/credential_source.h"
 #include "admin/store/s3_bucket.h"
 #include "admin/store/s3_replies.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {

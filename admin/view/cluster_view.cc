@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "slots/host_port.h"
+#include "slots/base/host_port.h"
 
 namespace slotmesh::admin {
 

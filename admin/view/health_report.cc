@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
-#include "slots/ledger/wire.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::node {
 
@@ -25,7 +25,7 @@ void Fields(Archive& a, PeerFault& x) {
 
 namespace slotmesh::admin {
 
-// ledger::Writer and ledger::Reader find these two by argument-dependent lookup.
+// slots::Writer and slots::Reader find these two by argument-dependent lookup.
 template <typename Archive>
 void Fields(Archive& a, MoveReport& x) {
   a(x.plan, x.keys, x.bytes, x.age_seconds, x.stalled);
@@ -58,13 +58,13 @@ void Fields(Archive& a, HealthReport& x) {
 }
 
 std::string EncodeHealthReport(const HealthReport& report) {
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(report);
   return writer.Take();
 }
 
 std::optional<HealthReport> DecodeHealthReport(std::string_view bytes) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   HealthReport report;
   reader(report);
   const bool valid = reader.ok() && report.moves.size() <= HealthReport::kMovesMax &&

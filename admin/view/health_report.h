@@ -1,7 +1,7 @@
 // A member's report of its own condition, which every gossip message carries to the other members.
 //
 // Reports inform operators and the planner of a declared cluster. No lease or failover depends on
-// one. The encoding is that of slots/ledger/wire.h and takes about 40 bytes while no slots move. A
+// one. The encoding is that of slots/encoding.h and takes about 40 bytes while no slots move. A
 // later version may append fields, which this version skips. All functions are pure.
 #ifndef SLOTMESH_ADMIN_VIEW_HEALTH_REPORT_H_
 #define SLOTMESH_ADMIN_VIEW_HEALTH_REPORT_H_

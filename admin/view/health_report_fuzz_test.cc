@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "admin/view/health_report.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using slotmesh::admin::DecodeHealthReport;

@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

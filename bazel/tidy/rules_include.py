@@ -7,6 +7,7 @@ Each folder with production code is a layer, and includes only layers before it 
 import re
 
 LAYERS = (
+    "slots/base",
     "slots",
     "slots/ledger",
     "gossip",

@@ -25,7 +25,7 @@
 #include "node/engine/command_context.h"
 #include "node/engine/script_run.h"
 #include "node/resp/args.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::functions {
 
@@ -33,7 +33,7 @@ namespace slotmesh::functions {
 struct Host {
   node::Engine& engine;
   node::Dispatcher& dispatcher;
-  node::Log& log;
+  Log& log;
   std::string version;  // Of slotmesh: "1.2.3".
   // Lets other clients be served while a script takes long; returns soon. Null: nobody is.
   std::function<void()> serve_others;

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_split.h"
 #include "node/resp/split_args.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 #include "slots/tenant_libraries.h"
 
 namespace slotmesh::functions {

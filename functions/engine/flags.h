@@ -14,7 +14,7 @@
 
 #include "absl/status/statusor.h"
 #include "node/registry/command_spec.h"
-#include "slots/bitmask.h"
+#include "slots/base/bitmask.h"
 
 namespace slotmesh::functions {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "functions/lua/cmsgpack.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace {
 

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::functions::lua {
 namespace {

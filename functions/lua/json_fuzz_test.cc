@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "functions/lua/json.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace {
 

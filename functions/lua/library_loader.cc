@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "functions/lua/values.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::functions::lua {
 namespace {

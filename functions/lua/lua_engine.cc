@@ -7,8 +7,8 @@
 #include "functions/lua/lua51_source.h"
 #include "functions/lua/sandbox.h"
 #include "functions/lua/values.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::functions::lua {
 namespace {

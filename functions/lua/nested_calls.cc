@@ -1,7 +1,7 @@
 #include "functions/lua/nested_calls.h"
 
 #include "functions/lua/float_format.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::functions::lua {
 namespace {

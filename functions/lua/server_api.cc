@@ -10,7 +10,7 @@
 #include "node/engine/access_control.h"
 #include "node/registry/registry.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::functions::lua {
 namespace {
@@ -239,7 +239,7 @@ int ServerApi::Log(lua_State* L) {
     luaL_addlstring(&line, part.data(), part.size());
   }
   luaL_pushresult(&line);
-  Of(L).host_.log.Write(static_cast<node::Log::Severity>(static_cast<int>(level)), StringAt(L, -1));
+  Of(L).host_.log.Write(static_cast<Log::Severity>(static_cast<int>(level)), StringAt(L, -1));
   return 0;
 }
 

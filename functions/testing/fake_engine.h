@@ -12,7 +12,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
 #include "functions/engine/engine.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::functions {
 

@@ -8,7 +8,7 @@
 namespace slotmesh::functions {
 namespace {
 
-class NoLog : public node::Log {
+class NoLog : public Log {
  public:
   void Write(Severity, std::string_view) override {}
 };

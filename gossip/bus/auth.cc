@@ -15,7 +15,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::bus {
 namespace {

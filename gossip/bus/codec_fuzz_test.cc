@@ -4,7 +4,7 @@
 #include <string>
 
 #include "gossip/bus/codec.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::gossip {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_replace.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::bus {
 namespace {

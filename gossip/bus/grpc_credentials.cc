@@ -11,7 +11,7 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::bus {
 namespace {

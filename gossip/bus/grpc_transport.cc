@@ -13,7 +13,7 @@
 #include "gossip/bus/grpc_tasks.h"
 #include "gossip/bus/grpc_transport_impl.h"
 #include "gossip/bus/refusal.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::bus {
 namespace {

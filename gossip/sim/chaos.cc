@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::sim {
 

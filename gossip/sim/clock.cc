@@ -1,6 +1,6 @@
 #include "gossip/sim/clock.h"
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::sim {
 namespace {

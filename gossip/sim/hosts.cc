@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::sim {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::sim {
 

@@ -18,8 +18,8 @@
 #include "node/journal/journal.h"
 #include "node/resp/errors.h"
 #include "node/stats/latency_histogram.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -102,7 +102,7 @@ RedisModuleBlockedClient* BlockedClientPart::Block(RedisModuleCtx& ctx, const Ca
   if (blocked->in_notification) client.withheld_from = ctx.trigger->reply_begin;
   // Rounded up, so that a timer of the same length is due first.
   const int64_t now_ms =
-      (modules_.engine().clock.WallMicros() + node::kMicrosPerMilli - 1) / node::kMicrosPerMilli;
+      (modules_.engine().clock.WallMicros() + kMicrosPerMilli - 1) / kMicrosPerMilli;
   const int64_t deadline_ms = timeout_ms <= 0 ? node::BlockedClients::kNoDeadline
                                               : now_ms + std::min(timeout_ms, kTimeoutMillisMax);
   Wait(*blocked, deadline_ms, keys);
@@ -320,7 +320,7 @@ void BlockedClientPart::Account(RedisModuleBlockedClient& blocked, node::Client&
        .client = client,
        .thread_reply = blocked.replies.reply(),
        .is_redacted = is_redacted,
-       .micros = blocked.measured_ns / node::kNanosPerMicro,
+       .micros = blocked.measured_ns / kNanosPerMicro,
        .reply_begin = blocked.reply_begin,
        .runs_again = blocked.on_login});
 }

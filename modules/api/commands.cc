@@ -15,8 +15,8 @@
 #include "modules/modules.h"
 #include "modules/process.h"
 #include "modules/string.h"
+#include "slots/base/strings.h"
 #include "slots/key_spec.h"
-#include "slots/strings.h"
 
 namespace slotmesh::modules {
 namespace {

@@ -11,7 +11,7 @@
 #include "modules/process.h"
 #include "node/commands/common/local_client.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 struct RedisModuleConfigIterator {
   std::vector<slotmesh::node::ConfigStore::NameValue> settings;

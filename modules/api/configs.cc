@@ -16,7 +16,7 @@
 #include "modules/string.h"
 #include "node/config/config_extension.h"
 #include "node/resp/split_args.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 namespace {

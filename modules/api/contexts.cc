@@ -14,8 +14,8 @@
 #include "node/commands/common/local_client.h"
 #include "node/engine/memory_limit.h"
 #include "node/resp/numbers.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -184,12 +184,10 @@ int SignalModifiedKey(RedisModuleCtx* ctx, RedisModuleString* key) noexcept {
 // --- Time. ---
 
 ustime_t Microseconds() noexcept { return TheModules().engine().clock.WallMicros(); }
-mstime_t Milliseconds() noexcept { return Microseconds() / node::kMicrosPerMilli; }
-ustime_t CachedMicroseconds() noexcept {
-  return TheModules().engine().now_ms * node::kMicrosPerMilli;
-}
+mstime_t Milliseconds() noexcept { return Microseconds() / kMicrosPerMilli; }
+ustime_t CachedMicroseconds() noexcept { return TheModules().engine().now_ms * kMicrosPerMilli; }
 uint64_t MonotonicMicroseconds() noexcept {
-  return static_cast<uint64_t>(TheModules().engine().clock.MonotonicNanos() / node::kNanosPerMicro);
+  return static_cast<uint64_t>(TheModules().engine().clock.MonotonicNanos() / kNanosPerMicro);
 }
 
 // --- The log. ---

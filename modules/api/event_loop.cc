@@ -12,8 +12,8 @@
 #include "modules/modules.h"
 #include "modules/process.h"
 #include "node/engine/script_run.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -51,7 +51,7 @@ class EventLoopPart : public ModulePart {
   // busy-reply-threshold, and not all the time.
   void Yield(node::Client& caller, std::string_view busy) {
     node::Engine& engine = modules_.engine();
-    const int64_t patience_ns = engine.config.busy_reply_threshold * node::kNanosPerMilli;
+    const int64_t patience_ns = engine.config.busy_reply_threshold * kNanosPerMilli;
     if (engine.clock.MonotonicNanos() - engine.turn_ns < patience_ns || !IsTime()) return;
     const std::string error = StrCat("BUSY ", busy);
     node::ScriptRun run{.caller = &caller, .begin_ns = engine.turn_ns, .busy = true};
@@ -80,7 +80,7 @@ class EventLoopPart : public ModulePart {
     const node::Engine& engine = modules_.engine();
     const int64_t now_ns = engine.clock.MonotonicNanos();
     if (now_ns < next_yield_ns_) return false;
-    next_yield_ns_ = now_ns + node::kNanosPerSecond / std::max<int64_t>(engine.config.hz, 1);
+    next_yield_ns_ = now_ns + kNanosPerSecond / std::max<int64_t>(engine.config.hz, 1);
     return true;
   }
 

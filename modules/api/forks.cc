@@ -15,7 +15,7 @@
 #include "modules/modules.h"
 #include "modules/process.h"
 #include "node/engine/server_observer.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 namespace {

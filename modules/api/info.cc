@@ -12,7 +12,7 @@
 #include "modules/context.h"
 #include "modules/modules.h"
 #include "modules/string.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 struct RedisModuleInfoCtx {
   const slotmesh::modules::Module& module;

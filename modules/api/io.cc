@@ -14,8 +14,8 @@
 #include "modules/string.h"
 #include "modules/words.h"
 #include "node/resp/numbers.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 namespace {

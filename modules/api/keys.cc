@@ -13,11 +13,11 @@
 #include "node/commands/common/random_key.h"
 #include "node/engine/flush.h"
 #include "node/keyspace/access_clock.h"
-#include "node/stats/time_units.h"
 #include "node/types/list.h"
 #include "node/types/set.h"
 #include "node/types/stream.h"
 #include "node/types/value_type.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -133,8 +133,8 @@ int SetClock(RedisModuleKey* key, uint32_t clock) {
 }
 int SetLRU(RedisModuleKey* key, mstime_t idle_ms) noexcept {
   if (key->Read() == nullptr || idle_ms < 0 || IsLfu(key)) return REDISMODULE_ERR;
-  const auto seconds = static_cast<uint32_t>(
-      std::min<mstime_t>(idle_ms / node::kMillisPerSecond, node::kLruClockMask));
+  const auto seconds =
+      static_cast<uint32_t>(std::min<mstime_t>(idle_ms / kMillisPerSecond, node::kLruClockMask));
   return SetClock(key, node::LruClockOfIdle(seconds, key->now_ms()));
 }
 // -1 where it is not kept.
@@ -143,7 +143,7 @@ int GetLRU(RedisModuleKey* key, mstime_t* idle_ms) noexcept {
   const Entry* entry = key->Read();
   if (entry == nullptr) return REDISMODULE_ERR;
   if (!IsLfu(key)) {
-    *idle_ms = node::kMillisPerSecond * node::LruIdleSeconds(entry->access_clock(), key->now_ms());
+    *idle_ms = kMillisPerSecond * node::LruIdleSeconds(entry->access_clock(), key->now_ms());
   }
   return REDISMODULE_OK;
 }

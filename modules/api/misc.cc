@@ -9,7 +9,7 @@
 #include "modules/shared_functions.h"
 #include "modules/string.h"
 #include "node/clients/pubsub.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -31,7 +31,7 @@ void LatencyAddSample(const char* event, mstime_t millis) noexcept {
   node::Engine& engine = TheModules().engine();
   const int64_t threshold = engine.config.latency_monitor_threshold;
   if (threshold <= 0 || millis < threshold || engine.latency_monitor == nullptr) return;
-  engine.latency_monitor->Add(event, engine.now_ms / node::kMillisPerSecond, millis);
+  engine.latency_monitor->Add(event, engine.now_ms / kMillisPerSecond, millis);
 }
 
 // While clients' writes are paused nothing may reach replicas either.

@@ -119,7 +119,7 @@ void MovedKeys::DeliverSoon() {
   budget_.ResumeAt(modules_.engine().clock.MonotonicNanos());
   modules_.host().post([this] {
     posted_ = false;
-    node::Clock& clock = modules_.engine().clock;
+    Clock& clock = modules_.engine().clock;
     const int64_t begin = clock.MonotonicNanos();
     const int64_t end = begin + budget_.Begin(begin, kSliceNanos);
     modules_.RunOutsideRequests([&] {

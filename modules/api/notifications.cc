@@ -18,7 +18,7 @@
 #include "node/engine/notify.h"
 #include "node/engine/request_filter.h"
 #include "node/journal/journal.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 namespace {

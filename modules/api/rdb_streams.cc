@@ -6,7 +6,7 @@
 #include "modules/api/groups.h"
 #include "modules/context.h"
 #include "modules/modules.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 struct RedisModuleRdbStream {
   std::string path;

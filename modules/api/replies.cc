@@ -11,7 +11,7 @@
 #include "modules/context.h"
 #include "modules/string.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 namespace {

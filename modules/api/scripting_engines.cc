@@ -16,8 +16,8 @@
 #include "modules/context.h"
 #include "modules/modules.h"
 #include "modules/process.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -310,7 +310,7 @@ RedisModuleScriptingEngineExecutionState GetFunctionExecutionState(void* call) n
   const auto ends = [&run] { return run.killed || run.abandoned; };
   const int64_t threshold_ms = host.engine.config.busy_reply_threshold;
   const int64_t ran_ns = host.engine.clock.MonotonicNanos() - run.begin_ns;
-  if (!ends() && threshold_ms > 0 && ran_ns > threshold_ms * node::kNanosPerMilli) {
+  if (!ends() && threshold_ms > 0 && ran_ns > threshold_ms * kNanosPerMilli) {
     functions::ServeOthers(host, request);
   }
   return ends() ? VMSE_STATE_KILLED : VMSE_STATE_EXECUTING;

@@ -11,7 +11,7 @@
 #include "modules/api/moved_keys.h"
 #include "modules/process.h"
 #include "modules/words.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 #include "slots/hash_slot.h"
 #include "slots/key_spec.h"
 

@@ -4,7 +4,7 @@
 
 #include "modules/modules.h"
 #include "modules/process.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 
@@ -31,7 +31,7 @@ std::string FormatText(const char* format, va_list args) {
 }
 
 void WriteLog(const Module* module, std::string_view level, const std::string& text) {
-  using Severity = node::Log::Severity;
+  using Severity = Log::Severity;
   Severity severity = Severity::kVerbose;  // Also of a level that is none.
   if (EqualsIgnoreCase(level, "debug")) severity = Severity::kDebug;
   if (EqualsIgnoreCase(level, "notice")) severity = Severity::kNotice;

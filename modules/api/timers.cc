@@ -10,7 +10,7 @@
 #include "modules/api/groups.h"
 #include "modules/context.h"
 #include "modules/modules.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::modules {
 namespace {
@@ -48,7 +48,7 @@ class TimerPart : public ModulePart {
   }
   void Remove(RedisModuleTimerID id) { (void)timers_.Take(id); }
   int64_t NowNanos() const { return modules_.engine().clock.MonotonicNanos(); }
-  int64_t NowMillis() const { return NowNanos() / node::kNanosPerMilli; }
+  int64_t NowMillis() const { return NowNanos() / kNanosPerMilli; }
 
   void FireDue() {
     const int64_t now_ms = NowMillis();
@@ -102,8 +102,8 @@ int GetTimerInfo(RedisModuleCtx* ctx, RedisModuleTimerID id, uint64_t* remaining
   const auto* found = part.Find(ctx->module, id);
   if (found == nullptr) return REDISMODULE_ERR;
   if (remaining != nullptr) {
-    const int64_t left_ns = found->deadline_ms * node::kNanosPerMilli - part.NowNanos();
-    *remaining = static_cast<uint64_t>(std::max<int64_t>(left_ns, 0) / node::kNanosPerMilli);
+    const int64_t left_ns = found->deadline_ms * kNanosPerMilli - part.NowNanos();
+    *remaining = static_cast<uint64_t>(std::max<int64_t>(left_ns, 0) / kNanosPerMilli);
   }
   if (data != nullptr) *data = found->timer.data;
   return REDISMODULE_OK;

@@ -11,7 +11,7 @@
 #include "modules/string.h"
 #include "node/acl/password.h"
 #include "node/clients/client_table.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 

@@ -18,7 +18,7 @@
 #include "node/clients/client_table.h"
 #include "node/engine/access_control.h"
 #include "node/resp/split_args.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::modules {
 namespace {

@@ -9,7 +9,7 @@
 #include <mutex>
 #include <utility>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::modules {
 namespace {

@@ -23,7 +23,7 @@
 #include <thread>
 
 #include "absl/time/time.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::modules {
 

@@ -27,7 +27,7 @@ namespace slotmesh::modules {
 namespace {
 
 // What a module writes goes where the test's output goes.
-class StderrLog : public node::Log {
+class StderrLog : public Log {
  public:
   void Write(Severity, std::string_view text) override {
     (void)fprintf(stderr, "%.*s\n", static_cast<int>(text.size()), text.data());

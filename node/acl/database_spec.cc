@@ -1,7 +1,7 @@
 #include "node/acl/database_spec.h"
 
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

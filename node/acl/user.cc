@@ -6,7 +6,7 @@
 #include "absl/strings/str_split.h"
 #include "node/acl/password.h"
 #include "node/acl/texts.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

@@ -5,7 +5,7 @@
 
 #include "node/acl/password.h"
 #include "node/acl/testing/fake_commands.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "node/acl/texts.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -5,7 +5,7 @@
 
 #include "node/acl/testing/fake_commands.h"
 #include "node/acl/users_text.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace slotmesh::node;

@@ -5,7 +5,7 @@
 
 #include "node/acl/testing/fake_commands.h"
 #include "node/acl/users_text.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

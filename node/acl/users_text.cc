@@ -6,8 +6,8 @@
 
 #include "absl/strings/ascii.h"
 #include "node/acl/texts.h"
-#include "node/resp/text_lines.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/text_lines.h"
 
 namespace slotmesh::node {
 namespace {

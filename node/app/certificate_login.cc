@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "node/engine/access_control.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

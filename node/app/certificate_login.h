@@ -6,7 +6,7 @@
 
 #include "absl/types/span.h"
 #include "node/engine/engine.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -18,7 +18,7 @@
 #include "node/member/bus_access.h"
 #include "node/member/cluster_settings.h"
 #include "node/member/declared_cluster.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

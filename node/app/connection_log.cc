@@ -5,7 +5,7 @@
 
 #include "absl/strings/escaping.h"
 #include "node/engine/client_limit.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "node/net/server.h"
 #include "node/replication/replicas.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

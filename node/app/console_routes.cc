@@ -11,11 +11,11 @@
 #include "admin/console/cluster_json.h"
 #include "admin/console/files.h"
 #include "admin/view/json_output.h"
-#include "admin/view/plain_text.h"
 #include "node/app/http_access.h"
 #include "node/commands/server/info_sections.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {
@@ -93,8 +93,7 @@ HttpResponse ConsoleRoutes::Cluster() const {
       StrCat("127.0.0.1:", config.port != 0 ? config.port : config.tls_port);
   return JsonResponse([address, info = InfoReply(env_.engine, env_.server, {}),
                        min_replicas = config.min_replicas_to_write] {
-    return admin::StandaloneJson(address, admin::ParseInfoFields(admin::ValidText(info)),
-                                 min_replicas);
+    return admin::StandaloneJson(address, admin::ParseInfoFields(ValidText(info)), min_replicas);
   });
 }
 
@@ -139,7 +138,7 @@ HttpResponse ConsoleRoutes::Login(const HttpRequest& request) const {
     }
   }
   const admin::Json name =
-      user == nullptr ? admin::Json() : admin::Json(admin::PrintableText(user->name()));
+      user == nullptr ? admin::Json() : admin::Json(PrintableText(user->name()));
   return {.content_type = kJsonType,
           .body = admin::DumpOnOneLine({{"user", name}, {"allowed", allowed}})};
 }

@@ -11,7 +11,7 @@
 #include "node/engine/expiry_role.h"
 #include "node/engine/memory_limit.h"
 #include "node/engine/request_filter.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

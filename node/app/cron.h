@@ -20,7 +20,7 @@
 #include "node/engine/slice_budget.h"
 #include "node/net/server.h"
 #include "node/stats/memory.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "node/commands/testing/test_engine.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

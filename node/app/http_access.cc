@@ -9,7 +9,7 @@
 #include "node/acl/users.h"
 #include "node/engine/access_control.h"
 #include "node/registry/registry.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -1,7 +1,7 @@
 #include "node/app/http_probes.h"
 
 #include "admin/monitoring/health_text.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

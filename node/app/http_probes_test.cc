@@ -7,7 +7,7 @@
 #include "gtest/gtest.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/engine/script_run.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -33,8 +33,8 @@
 #include "node/process/version.h"
 #include "node/process/version_line.h"
 #include "node/stats/memory.h"
-#include "node/stats/system_clock.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/system_clock.h"
 
 // Read by jemalloc when the process starts. Huge pages spare millions of small values most of their
 // page faults, and the processor most of its look-ups of addresses. One background thread is enough

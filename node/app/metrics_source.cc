@@ -10,9 +10,9 @@
 #include "node/engine/too_few_copies.h"
 #include "node/process/version.h"
 #include "node/stats/memory.h"
-#include "node/stats/time_units.h"
 #include "node/tls/certificates.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

@@ -29,7 +29,7 @@
 #include "node/member/bus_access.h"
 #include "node/member/cluster_settings.h"
 #include "node/process/cpu_list.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

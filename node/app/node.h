@@ -13,8 +13,8 @@
 #include "absl/types/span.h"
 #include "node/config/config_store.h"
 #include "node/engine/engine.h"
-#include "node/stats/clock.h"
-#include "node/stats/log.h"
+#include "slots/base/clock.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -10,8 +10,8 @@
 #include "node/persist/output_file.h"
 #include "node/process/version.h"
 #include "node/stats/process.h"
+#include "slots/base/strings.h"
 #include "slots/ids.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 std::string TemporaryRdb() { return StrCat("temp-", getpid(), ".rdb"); }

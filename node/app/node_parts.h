@@ -64,7 +64,7 @@
 #include "node/snapshot/snapshots.h"
 #include "node/stats/memory.h"
 #include "node/tls/tls.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

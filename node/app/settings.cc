@@ -12,8 +12,8 @@
 #include "node/process/open_files.h"
 #include "node/stats/allocator_mover.h"
 #include "node/stats/memory.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

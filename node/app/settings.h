@@ -14,8 +14,8 @@
 #include "node/engine/engine.h"
 #include "node/net/server.h"
 #include "node/process/oom_score.h"
-#include "node/stats/log.h"
 #include "node/tls/tls.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "node/commands/testing/test_engine.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

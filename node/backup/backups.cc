@@ -3,10 +3,10 @@
 #include <filesystem>
 #include <utility>
 
-#include "admin/view/plain_text.h"
 #include "node/process/cpu_list.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {
@@ -99,14 +99,14 @@ void Backups::WriteInfo(InfoText& text) const {
   const BackupStatus status = Status();
   text.Add("backup_state", status.phase);
   if (recorder_ == nullptr) return;
-  text.Add("backup_target", admin::PrintableText(status.target));
+  text.Add("backup_target", PrintableText(status.target));
   if (status.age_ms.has_value())
     text.Add("backup_restorable_age_seconds", *status.age_ms / kMillisPerSecond);
   text.Add("backup_last_base_time", status.base_ms / kMillisPerSecond);
   text.Add("backup_base_in_progress", status.base_pending ? 1 : 0);
   text.Add("backup_spool_bytes", status.spool_bytes);
   text.Add("backup_gaps", status.gaps);
-  text.Add("backup_error", admin::PrintableText(status.error));
+  text.Add("backup_error", PrintableText(status.error));
   text.Add("backup_warning", status.warning);
 }
 

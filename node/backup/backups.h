@@ -17,7 +17,7 @@
 #include "node/clients/client_table.h"
 #include "node/commands/server/info_text.h"
 #include "node/replication/replication.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 
 #include "admin/repository/contents.h"
 #include "admin/repository/stored_file.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 

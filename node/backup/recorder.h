@@ -21,8 +21,8 @@
 #include "node/backup/surveyor.h"
 #include "node/replication/replication.h"
 #include "node/replication/stream_tap.h"
-#include "node/stats/log.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/log.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

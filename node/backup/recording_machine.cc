@@ -6,8 +6,8 @@
 
 #include "admin/repository/time_text.h"
 #include "admin/view/health_report.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

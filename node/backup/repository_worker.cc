@@ -5,7 +5,7 @@
 
 #include "admin/repository/names.h"
 #include "admin/store/crypto.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -17,8 +17,8 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "admin/repository/repository.h"
-#include "node/stats/clock.h"
 #include "node/threads/lazy_thread.h"
+#include "slots/base/clock.h"
 
 namespace slotmesh::node {
 

@@ -3,8 +3,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "admin/view/text_file.h"
 #include "node/persist/output_file.h"
+#include "slots/base/text_file.h"
 
 namespace slotmesh::node {
 
@@ -22,9 +22,7 @@ std::string SpoolNotes::PathOf(Note note) const {
   return "";
 }
 
-std::string SpoolNotes::Read(Note note) const {
-  return admin::ReadSmallFile(PathOf(note)).value_or("");
-}
+std::string SpoolNotes::Read(Note note) const { return ReadSmallFile(PathOf(note)).value_or(""); }
 
 void SpoolNotes::Write(Note note, const std::string& text) const {
   const std::string path = PathOf(note);

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

@@ -5,8 +5,8 @@
 
 #include "absl/strings/str_format.h"
 #include "node/resp/split_args.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,9 +4,9 @@
 #include <initializer_list>
 
 #include "node/resp/glob.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "absl/random/random.h"
 #include "node/resp/errors.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

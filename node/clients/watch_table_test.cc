@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -5,7 +5,7 @@
 #include "node/codec/rdb_reader.h"
 #include "node/codec/rdb_writer.h"
 #include "node/resp/errors.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

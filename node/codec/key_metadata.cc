@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "node/codec/type_id.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

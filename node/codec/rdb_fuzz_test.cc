@@ -6,7 +6,7 @@
 
 #include "node/codec/dump.h"
 #include "node/codec/rdb_reader.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace slotmesh::node;

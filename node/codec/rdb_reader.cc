@@ -5,8 +5,8 @@
 
 #include "node/codec/lzf.h"
 #include "node/resp/numbers.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -12,7 +12,7 @@
 #include "node/commands/testing/test_engine.h"
 #include "node/keyspace/testing/sliced_reclaimer.h"
 #include "node/resp/split_args.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

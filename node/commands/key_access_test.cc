@@ -20,7 +20,7 @@
 #include "node/commands/testing/random_requests.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -19,7 +19,7 @@
 #include "node/keyspace/relocator.h"
 #include "node/resp/split_args.h"
 #include "node/snapshot/snapshots.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

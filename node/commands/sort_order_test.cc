@@ -14,7 +14,7 @@
 #include "node/commands/sort/sort.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/resp/split_args.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "node/config/config_store.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using slotmesh::node::ConfigStore;

@@ -13,8 +13,8 @@
 #include "node/config/replace_file.h"
 #include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
-#include "node/resp/text_lines.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/text_lines.h"
 
 namespace slotmesh::node {
 namespace {

@@ -15,9 +15,9 @@
 #include "node/config/arguments.h"
 #include "node/resp/glob.h"
 #include "node/resp/split_args.h"
-#include "node/resp/text_lines.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
+#include "slots/base/text_lines.h"
 
 namespace slotmesh::node {
 namespace {

@@ -6,7 +6,7 @@
 #include "node/config/directives.h"
 #include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -9,7 +9,7 @@
 #include "node/config/enum_names.h"
 #include "node/config/seed_address.h"
 #include "node/config/special_fields.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

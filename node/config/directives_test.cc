@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "bazel/peer_data.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "absl/strings/ascii.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -14,7 +14,7 @@
 #include "node/config/seed_address.h"
 #include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node::fields {
 namespace {

@@ -3,7 +3,7 @@
 #include <bit>
 #include <cstdlib>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

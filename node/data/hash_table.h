@@ -33,7 +33,7 @@
 #include "node/data/bucket_array.h"
 #include "node/data/memory_mover.h"
 #include "node/data/prefetch.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

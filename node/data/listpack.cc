@@ -6,7 +6,7 @@
 
 #include "node/data/size_class.h"
 #include "node/resp/numbers.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

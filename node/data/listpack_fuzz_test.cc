@@ -1,6 +1,6 @@
 // Any bytes: refused, or readable in both directions and changeable without leaving them.
 #include "node/data/listpack.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace slotmesh::node;

@@ -7,7 +7,7 @@
 
 #include "node/data/prefetch.h"
 #include "node/data/size_class.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

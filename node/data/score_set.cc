@@ -3,7 +3,7 @@
 #include <cmath>
 #include <cstring>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

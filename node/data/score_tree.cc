@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "node/data/prefetch.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

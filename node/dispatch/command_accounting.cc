@@ -8,7 +8,7 @@
 #include "node/engine/script_run.h"
 #include "node/engine/server_observer.h"
 #include "node/resp/request_text.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 #include "slots/hash_slot.h"
 
 namespace slotmesh::node {

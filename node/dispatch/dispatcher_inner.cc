@@ -4,7 +4,7 @@
 #include "node/engine/request_filter.h"
 #include "node/engine/script_run.h"
 #include "node/journal/audience_scope.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -3,8 +3,8 @@
 
 #include "node/dispatch/dispatcher.h"
 #include "node/engine/single_port.h"
+#include "slots/base/strings.h"
 #include "slots/key_spec.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

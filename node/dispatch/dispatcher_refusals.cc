@@ -5,7 +5,7 @@
 #include "node/dispatch/dispatcher.h"
 #include "node/dispatch/refusal_wording.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

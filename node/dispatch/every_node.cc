@@ -6,7 +6,7 @@
 
 #include "node/engine/reply_from_all.h"
 #include "node/engine/request_place.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

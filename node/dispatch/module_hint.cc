@@ -1,7 +1,7 @@
 #include "node/dispatch/module_hint.h"
 
 #include "absl/strings/match.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

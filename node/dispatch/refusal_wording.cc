@@ -6,7 +6,7 @@
 #include "node/dispatch/module_hint.h"
 #include "node/dispatch/script_errors.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

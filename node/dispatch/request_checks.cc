@@ -15,8 +15,8 @@
 #include "node/engine/single_port.h"
 #include "node/engine/too_few_copies.h"
 #include "node/resp/errors.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 #include "slots/whole_slots.h"
 
 namespace slotmesh::node {

@@ -12,7 +12,7 @@
 #include "node/config/replace_file.h"
 #include "node/engine/access_control.h"
 #include "node/engine/engine.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

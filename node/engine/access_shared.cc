@@ -1,6 +1,6 @@
 // AccessControl: the users that the cluster has set.
 #include "node/engine/access_control.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

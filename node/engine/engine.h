@@ -25,13 +25,13 @@
 #include "node/journal/journal.h"
 #include "node/keyspace/keyspace.h"
 #include "node/registry/registry.h"
-#include "node/stats/clock.h"
 #include "node/stats/latency_monitor.h"
 #include "node/stats/server_stats.h"
 #include "node/stats/slot_stats.h"
 #include "node/stats/slow_log.h"
-#include "node/stats/time_units.h"
 #include "node/types/type_settings.h"
+#include "slots/base/clock.h"
+#include "slots/base/time_units.h"
 #include "slots/hash_slot.h"
 
 namespace slotmesh::node {

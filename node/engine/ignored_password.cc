@@ -1,7 +1,7 @@
 #include "node/engine/ignored_password.h"
 
 #include "node/engine/access_control.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

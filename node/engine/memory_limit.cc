@@ -7,7 +7,7 @@
 #include "absl/status/status.h"
 #include "node/engine/evictors.h"
 #include "node/engine/request_filter.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "node/resp/request_text.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

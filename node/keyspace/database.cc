@@ -7,7 +7,7 @@
 #include "absl/random/uniform_int_distribution.h"
 #include "node/keyspace/whole_table.h"
 #include "node/types/expiry_note.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 #include "slots/ids.h"
 
 namespace slotmesh::node {

@@ -1,7 +1,7 @@
 // What always holds of a database, as the header lists it.
 #include "node/keyspace/database.h"
 #include "node/types/expiry_note.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 
 #include "node/keyspace/database.h"
 #include "node/keyspace/whole_table.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

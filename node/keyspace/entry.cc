@@ -6,7 +6,7 @@
 
 #include "node/resp/string_buffer.h"
 #include "node/types/module_values.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/random/uniform_int_distribution.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

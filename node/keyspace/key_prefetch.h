@@ -15,7 +15,7 @@
 #include "node/keyspace/database.h"
 #include "node/keyspace/hashed_key.h"
 #include "node/keyspace/slot_table.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

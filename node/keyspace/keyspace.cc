@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "node/data/hash.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -11,7 +11,7 @@
 #include "node/commands/connection/client_line.h"
 #include "node/engine/access_control.h"
 #include "node/engine/client_limit.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

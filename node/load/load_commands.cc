@@ -12,7 +12,7 @@
 #include "node/load/load_reports.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

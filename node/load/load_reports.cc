@@ -6,7 +6,7 @@
 
 #include "node/engine/all_nodes.h"
 #include "node/load/client_reports.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

@@ -5,7 +5,7 @@
 #include "node/cluster/link/peers.h"
 #include "node/cluster/link/promotion.h"
 #include "node/cluster/policy/empty_primary.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -6,7 +6,7 @@
 #include "admin/declared/declaration.h"
 #include "admin/view/standing.h"
 #include "node/cluster/link/peers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

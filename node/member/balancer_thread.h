@@ -10,9 +10,9 @@
 #include "absl/synchronization/mutex.h"
 #include "admin/operations/auto_balancer.h"
 #include "node/config/config.h"
-#include "node/stats/clock.h"
-#include "node/stats/log.h"
 #include "node/threads/lazy_thread.h"
+#include "slots/base/clock.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -9,8 +9,8 @@
 #include "node/acl/password.h"
 #include "node/engine/access_control.h"
 #include "node/registry/registry.h"
-#include "slots/host_port.h"
-#include "slots/strings.h"
+#include "slots/base/host_port.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -23,8 +23,8 @@
 #include "node/member/holdings.h"
 #include "node/member/library_states.h"
 #include "node/member/used_bytes.h"
+#include "slots/base/strings.h"
 #include "slots/ledger/state.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

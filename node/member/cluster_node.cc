@@ -15,10 +15,10 @@
 #include "node/member/holdings.h"
 #include "node/member/synced_wiring.h"
 #include "node/member/used_bytes.h"
-#include "node/stats/time_units.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 #include "slots/cluster_size.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

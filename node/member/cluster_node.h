@@ -50,7 +50,7 @@
 #include "node/net/server.h"
 #include "node/persist/data_files.h"
 #include "node/process/log_ring.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

@@ -6,8 +6,8 @@
 
 #include "gossip/options.h"
 #include "node/cluster/serving/cluster_state.h"
-#include "slots/host_port.h"
-#include "slots/strings.h"
+#include "slots/base/host_port.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,8 +7,8 @@
 #include "node/cluster/shared/lockout.h"
 #include "node/engine/access_control.h"
 #include "node/member/member_settings.h"
-#include "slots/ledger/wire.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::node {
 namespace {
@@ -45,7 +45,7 @@ void AddSettings(const ConfigStore& settings, const SharedConfig& shared, Config
                               .alias = directive == nullptr ? "" : std::string(directive->alias)});
     if (!state.sensitive || state.value.empty()) continue;
     setting.digest =
-        static_cast<uint32_t>(ledger::Checksum(HashOfPassword(StrCat(secret, "\n", state.value)))) |
+        static_cast<uint32_t>(slots::Checksum(HashOfPassword(StrCat(secret, "\n", state.value)))) |
         1;
     setting.value.clear();
   }

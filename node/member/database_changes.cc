@@ -7,7 +7,7 @@
 #include "node/config/maxmemory_policy.h"
 #include "node/engine/all_nodes.h"
 #include "node/member/used_bytes.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

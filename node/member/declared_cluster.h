@@ -18,7 +18,7 @@
 #include "admin/view/cluster_control.h"
 #include "gossip/bus/auth.h"
 #include "node/config/config.h"
-#include "node/stats/clock.h"
+#include "slots/base/clock.h"
 
 namespace slotmesh::node {
 

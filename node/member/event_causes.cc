@@ -1,8 +1,8 @@
 #include "node/member/event_causes.h"
 
-#include "admin/view/plain_text.h"
 #include "node/engine/access_control.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {
@@ -49,8 +49,7 @@ void ExplainedChanges::Submit(std::vector<SharedEdit> edits, Done done) {
   constexpr size_t kNameBytesMax = 64;
   const Client* const client = engine_.running.client;
   if (client == nullptr) return changes_.Submit(std::move(edits), std::move(done));
-  const std::string user =
-      admin::PrintableText(AccessControl::NameOf(*client).substr(0, kNameBytesMax));
+  const std::string user = PrintableText(AccessControl::NameOf(*client).substr(0, kNameBytesMax));
   changes_.Submit(std::move(edits),
                   [cause = causes_.Begin(admin::CauseScope::kConfig,
                                          StrCat("a command of the user '", user, "'")),

@@ -7,12 +7,12 @@
 
 #include "absl/strings/ascii.h"
 #include "admin/view/cluster_view.h"
-#include "admin/view/plain_text.h"
 #include "node/cluster/link/peers.h"
 #include "node/cluster/shared/config_follower.h"
 #include "node/config/directives.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {
@@ -52,7 +52,7 @@ class EventFinder {
   }
   static std::string Cut(const std::string& text) {
     constexpr size_t kBytesMax = 200;  // Its escapes still fit into a text of the encoding.
-    return admin::PrintableText(text.substr(0, kBytesMax));
+    return PrintableText(text.substr(0, kBytesMax));
   }
   void Stamp(size_t first, const slots::MapVersion& from, const slots::MapVersion& to) {
     for (size_t i = first; i < events_.size(); ++i) {

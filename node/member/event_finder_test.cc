@@ -6,7 +6,7 @@
 #include "admin/view/testing/test_maps.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -8,8 +8,8 @@
 #include "node/cluster/driver/node_folders.h"
 #include "node/cluster/link/rotated_secret.h"
 #include "node/engine/memory_limit.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

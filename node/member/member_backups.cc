@@ -8,9 +8,9 @@
 #include "admin/view/health_report.h"
 #include "node/cluster/migration/move_outcome.h"
 #include "node/config/directives.h"
-#include "node/stats/time_units.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 #include "slots/redirect.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

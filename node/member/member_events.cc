@@ -6,9 +6,9 @@
 
 #include "node/cluster/control/node_record.h"
 #include "node/member/event_finder.h"
-#include "node/stats/time_units.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 #include "slots/cluster_size.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

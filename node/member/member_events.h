@@ -19,8 +19,8 @@
 #include "node/cluster/serving/cluster_state.h"
 #include "node/engine/all_nodes.h"
 #include "node/member/event_causes.h"
-#include "node/stats/log.h"
 #include "node/threads/paced_writer.h"
+#include "slots/base/log.h"
 #include "slots/ledger/log_disk.h"
 
 namespace slotmesh::node {

@@ -11,7 +11,7 @@
 #include "node/cluster/all_nodes/network.h"
 #include "node/cluster/pubsub/forwarder.h"
 #include "node/cluster/serving/cluster_state.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 

@@ -6,8 +6,8 @@
 #include "node/cluster/link/promotion.h"
 #include "node/member/holdings.h"
 #include "node/process/engine_pulse.h"
+#include "slots/base/strings.h"
 #include "slots/redirect.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

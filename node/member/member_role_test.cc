@@ -5,7 +5,7 @@
 
 #include "gtest/gtest.h"
 #include "node/member/testing/member_world.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -8,8 +8,8 @@
 #include "absl/strings/str_split.h"
 #include "node/acl/password.h"
 #include "node/cluster/shared/lockout.h"
-#include "slots/ledger/wire.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::node {
 namespace {
@@ -33,7 +33,7 @@ constexpr std::string_view kComparedDirectives[] = {
 uint32_t DigestOfWords(std::string_view key, std::vector<std::string> words) {
   std::sort(words.begin(), words.end());
   const std::string hash = HashOfPassword(StrCat(key, "\n", absl::StrJoin(words, " ")));
-  return static_cast<uint32_t>(ledger::Checksum(hash)) | 1;
+  return static_cast<uint32_t>(slots::Checksum(hash)) | 1;
 }
 
 }  // namespace

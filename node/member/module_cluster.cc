@@ -7,9 +7,9 @@
 #include "node/cluster/link/pubsub_tag.h"
 #include "node/cluster/link/rotated_secret.h"
 #include "node/engine/access_control.h"
+#include "slots/base/strings.h"
 #include "slots/redirect.h"
 #include "slots/slot_map.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -11,9 +11,9 @@
 #include "node/engine/too_few_copies.h"
 #include "node/member/holdings.h"
 #include "node/process/version.h"
-#include "node/stats/time_units.h"
 #include "node/tls/certificates.h"
-#include "slots/ledger/wire.h"
+#include "slots/base/time_units.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::node {
 namespace {
@@ -108,7 +108,7 @@ uint32_t FirstExpiry(const Certificates* certificates) {
 }
 
 uint32_t HashOfMachine(std::string_view name) {
-  return name.empty() ? 0 : static_cast<uint32_t>(ledger::Checksum(name)) | 1;
+  return name.empty() ? 0 : static_cast<uint32_t>(slots::Checksum(name)) | 1;
 }
 
 void AddMoves(const HealthSources& sources, HealthReport* report) {

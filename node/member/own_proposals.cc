@@ -9,7 +9,7 @@
 #include "node/cluster/serving/whole_keys.h"
 #include "node/engine/flush.h"
 #include "node/member/holdings.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

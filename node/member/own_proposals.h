@@ -18,7 +18,7 @@
 #include "node/cluster/policy/replica_migration.h"
 #include "node/cluster/serving/cluster_state.h"
 #include "node/engine/engine.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::node {

@@ -12,7 +12,7 @@
 #include "node/engine/script_run.h"
 #include "node/member/member_settings.h"
 #include "node/member/own_health.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -17,7 +17,7 @@
 #include "node/config/config_store.h"
 #include "node/engine/engine.h"
 #include "node/member/urgent_tasks.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -8,8 +8,8 @@
 
 #include "boost/asio/ip/address.hpp"
 #include "boost/asio/ip/tcp.hpp"
-#include "slots/host_port.h"
-#include "slots/strings.h"
+#include "slots/base/host_port.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

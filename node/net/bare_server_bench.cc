@@ -25,7 +25,7 @@
 #include "node/resp/output_buffer.h"
 #include "node/resp/parser.h"
 #include "node/resp/reply.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

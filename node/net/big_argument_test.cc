@@ -12,7 +12,7 @@
 #include "node/journal/journal.h"
 #include "node/net/testing/local_server.h"
 #include "node/resp/request_text.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

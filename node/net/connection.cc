@@ -13,8 +13,8 @@
 #include "node/engine/forget_client.h"
 #include "node/engine/server_observer.h"
 #include "node/engine/single_port.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "node/net/testing/local_server.h"
 #include "node/stats/memory.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

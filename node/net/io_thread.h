@@ -25,8 +25,8 @@
 #include "node/net/socket_messages.h"
 #include "node/net/spsc_queue.h"
 #include "node/net/waker.h"
-#include "node/stats/clock.h"
 #include "node/stats/memory.h"
+#include "slots/base/clock.h"
 
 namespace slotmesh::node {
 

@@ -15,7 +15,7 @@
 #include "node/net/io_thread.h"
 #include "node/net/poll_pacer.h"
 #include "node/net/testing/local_server.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

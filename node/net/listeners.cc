@@ -17,8 +17,8 @@
 #include "boost/asio/ip/v6_only.hpp"
 #include "boost/asio/local/stream_protocol.hpp"
 #include "node/net/open_socket.h"
+#include "slots/base/strings.h"
 #include "slots/ids.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

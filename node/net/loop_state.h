@@ -14,7 +14,7 @@
 #include "node/net/socket_messages.h"
 #include "node/resp/parser.h"
 #include "node/resp/query_buffer.h"
-#include "node/stats/clock.h"
+#include "slots/base/clock.h"
 
 namespace slotmesh::node {
 

@@ -5,8 +5,8 @@
 
 #include "node/engine/access_control.h"
 #include "node/engine/client_limit.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

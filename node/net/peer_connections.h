@@ -15,8 +15,8 @@
 #include "boost/asio/io_context.hpp"
 #include "node/engine/peer_connection.h"
 #include "node/net/open_socket.h"
-#include "node/stats/clock.h"
 #include "node/tls/tls.h"
+#include "slots/base/clock.h"
 
 namespace slotmesh::node {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "node/net/testing/local_server.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -13,8 +13,8 @@
 #include "node/engine/server_observer.h"
 #include "node/net/accepted_socket.h"
 #include "node/resp/errors.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

@@ -16,7 +16,7 @@
 #include "boost/asio/ip/tcp.hpp"
 #include "node/commands/testing/test_engine.h"
 #include "node/net/peer_connections.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

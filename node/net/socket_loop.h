@@ -14,7 +14,7 @@
 #include "node/net/loop_state.h"
 #include "node/net/poller.h"
 #include "node/net/socket_messages.h"
-#include "node/stats/clock.h"
+#include "slots/base/clock.h"
 
 namespace slotmesh::node {
 

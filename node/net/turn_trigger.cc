@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "boost/asio/post.hpp"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

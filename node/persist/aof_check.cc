@@ -15,7 +15,7 @@
 #include "node/persist/mapped_file.h"
 #include "node/persist/rdb_check.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,7 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "node/codec/crc64.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -9,7 +9,7 @@
 #include "node/persist/output_file.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

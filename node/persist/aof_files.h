@@ -32,8 +32,8 @@
 #include "node/persist/file_remover.h"
 #include "node/persist/function_texts.h"
 #include "node/snapshot/snapshots.h"
-#include "node/stats/log.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/log.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

@@ -14,7 +14,7 @@
 
 #include "node/persist/mapped_file.h"
 #include "node/persist/output_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "node/persist/aof_commands.h"
 #include "node/persist/aof_manifest.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "node/codec/rdb_header.h"
 #include "node/persist/whole_databases.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

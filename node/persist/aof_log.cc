@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "node/codec/crc64.h"
 #include "node/persist/aof_commands.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

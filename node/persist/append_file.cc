@@ -8,7 +8,7 @@
 #include <cstring>
 #include <utility>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

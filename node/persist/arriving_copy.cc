@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "node/engine/flush.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

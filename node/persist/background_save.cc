@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

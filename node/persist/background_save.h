@@ -20,7 +20,7 @@
 #include "node/persist/output_file.h"
 #include "node/persist/rdb_save.h"
 #include "node/snapshot/snapshots.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

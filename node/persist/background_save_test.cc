@@ -9,7 +9,7 @@
 #include "gtest/gtest.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/persist/testing/memory_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "node/codec/crc64.h"
 #include "node/persist/aof_commands.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -8,7 +8,7 @@
 #include "node/keyspace/entry_codec.h"
 #include "node/persist/element_commands.h"
 #include "node/resp/request_text.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -7,7 +7,7 @@
 #include <limits>
 
 #include "node/persist/output_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

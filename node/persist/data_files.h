@@ -22,8 +22,8 @@
 #include "node/persist/copied_data.h"
 #include "node/persist/outdated_mark.h"
 #include "node/persist/rdb_files.h"
-#include "node/stats/log.h"
 #include "node/threads/paced_writer.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -3,7 +3,7 @@
 #include "node/data/listpack.h"
 #include "node/resp/numbers.h"
 #include "node/resp/request_text.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

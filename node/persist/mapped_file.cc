@@ -9,7 +9,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

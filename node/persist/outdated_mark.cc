@@ -16,7 +16,7 @@
 #include "node/persist/append_file.h"
 #include "node/persist/mapped_file.h"
 #include "node/persist/output_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -11,7 +11,7 @@
 #include <mutex>
 #include <utility>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <system_error>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

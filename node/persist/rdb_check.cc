@@ -5,7 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "node/codec/rdb_format.h"
 #include "node/persist/rdb_file_reader.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -12,7 +12,7 @@
 #include "node/persist/rdb_load.h"
 #include "node/persist/rdb_stream_loader.h"
 #include "node/persist/testing/load_rdb.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

@@ -9,10 +9,10 @@
 #include "node/codec/rdb_header.h"
 #include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
-#include "node/stats/time_units.h"
 #include "node/types/load_value.h"
 #include "node/types/module_values.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

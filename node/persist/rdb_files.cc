@@ -10,8 +10,8 @@
 #include "node/engine/shard_role.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/errors.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

@@ -25,8 +25,8 @@
 #include "node/persist/rdb_load.h"
 #include "node/persist/slot_commands.h"
 #include "node/snapshot/snapshots.h"
-#include "node/stats/log.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/log.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

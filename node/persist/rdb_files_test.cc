@@ -12,7 +12,7 @@
 #include "node/commands/testing/test_engine.h"
 #include "node/persist/rdb_save.h"
 #include "node/persist/testing/memory_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

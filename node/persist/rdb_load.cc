@@ -8,8 +8,8 @@
 #include "node/keyspace/access_clock.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/numbers.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

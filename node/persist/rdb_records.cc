@@ -10,7 +10,7 @@
 #include "node/codec/rdb_reader.h"
 #include "node/data/listpack.h"
 #include "node/resp/numbers.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

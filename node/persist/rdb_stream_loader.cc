@@ -1,6 +1,6 @@
 #include "node/persist/rdb_stream_loader.h"
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -28,7 +28,7 @@
 #include "node/persist/rdb_stream_loader.h"
 #include "node/persist/testing/load_rdb.h"
 #include "node/persist/testing/memory_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -20,7 +20,7 @@
 #include "node/journal/testing/memory_sink.h"
 #include "node/persist/mapped_file.h"
 #include "node/persist/rdb_stream_loader.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

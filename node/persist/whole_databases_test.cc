@@ -10,7 +10,7 @@
 #include "node/persist/rdb_save.h"
 #include "node/persist/testing/load_rdb.h"
 #include "node/persist/testing/memory_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -22,7 +22,7 @@
 #include "node/process/mapped_files.h"
 #include "node/process/signal_context.h"
 #include "node/registry/argument_notation.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "absl/time/time.h"
 #include "node/config/config.h"
-#include "node/stats/clock.h"
+#include "slots/base/clock.h"
 
 namespace slotmesh::node {
 

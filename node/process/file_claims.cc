@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "node/codec/crc64.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -17,7 +17,7 @@
 
 #include "absl/status/statusor.h"
 #include "node/config/config.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "node/stats/clock.h"
-#include "node/stats/log.h"
+#include "slots/base/clock.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

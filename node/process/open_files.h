@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "node/config/config_store.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -16,7 +16,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,7 +7,7 @@
 #include <cstring>
 #include <system_error>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

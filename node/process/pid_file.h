@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <string>
 
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

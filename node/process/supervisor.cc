@@ -5,7 +5,7 @@
 #include <cstring>
 
 #include "node/process/datagram.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

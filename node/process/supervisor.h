@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "node/config/config.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -8,7 +8,7 @@
 
 #include <string>
 
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 #include "node/config/config.h"
 #include "node/process/version.h"
 #include "node/stats/memory.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -1,6 +1,6 @@
 #include "node/registry/command_info.h"
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

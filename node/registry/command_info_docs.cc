@@ -5,7 +5,7 @@
 
 #include "node/registry/argument_notation.h"
 #include "node/registry/command_info.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

@@ -16,7 +16,7 @@
 #include "absl/types/span.h"
 #include "node/acl/database_spec.h"
 #include "node/resp/args.h"
-#include "slots/bitmask.h"
+#include "slots/base/bitmask.h"
 #include "slots/key_spec.h"
 
 namespace slotmesh::node {

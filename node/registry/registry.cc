@@ -6,8 +6,8 @@
 
 #include "absl/strings/ascii.h"
 #include "node/registry/argument_notation.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -3,7 +3,7 @@
 #include <limits>
 
 #include "node/engine/server_observer.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -19,7 +19,7 @@
 
 #include "node/engine/engine.h"
 #include "node/replication/replicas.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "node/engine/single_port.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

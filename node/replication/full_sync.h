@@ -19,8 +19,8 @@
 #include "node/engine/engine.h"
 #include "node/persist/background_save.h"
 #include "node/replication/replica.h"
-#include "node/stats/log.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/log.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

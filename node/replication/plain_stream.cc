@@ -5,8 +5,8 @@
 
 #include "node/persist/aof_commands.h"
 #include "node/resp/args.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

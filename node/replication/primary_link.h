@@ -31,7 +31,7 @@
 #include "node/replication/copy_receiver.h"
 #include "node/replication/skipped_writes.h"
 #include "node/replication/stream_reader.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

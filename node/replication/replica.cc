@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "node/replication/failover.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

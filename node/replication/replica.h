@@ -27,8 +27,8 @@
 #include "node/replication/plain_stream.h"
 #include "node/replication/spill_queue.h"
 #include "node/replication/stream_output.h"
+#include "slots/base/posted_tasks.h"
 #include "slots/ids.h"
-#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 

@@ -8,8 +8,8 @@
 #include "absl/random/distributions.h"
 #include "node/engine/server_observer.h"
 #include "node/resp/request_text.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

@@ -30,7 +30,7 @@
 #include "node/replication/replica_watcher.h"
 #include "node/replication/replication_trends.h"
 #include "node/replication/stream_tap.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

@@ -31,8 +31,8 @@
 #include "node/replication/primary_link.h"
 #include "node/replication/replicas.h"
 #include "node/snapshot/snapshots.h"
-#include "node/stats/log.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/log.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

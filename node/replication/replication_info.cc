@@ -1,7 +1,7 @@
 // INFO replication.
 #include "node/replication/replication.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

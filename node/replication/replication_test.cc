@@ -15,7 +15,7 @@
 #include "node/persist/rdb_save.h"
 #include "node/replication/stream_output.h"
 #include "node/replication/testing/world.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

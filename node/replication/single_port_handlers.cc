@@ -4,7 +4,7 @@
 
 #include "node/engine/single_port.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

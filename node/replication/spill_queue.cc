@@ -10,7 +10,7 @@
 
 #include "node/persist/local_file.h"
 #include "node/threads/lazy_thread.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

@@ -14,7 +14,7 @@
 #include "absl/status/status.h"
 #include "node/replication/backlog.h"
 #include "node/snapshot/snapshots.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 
 #include "node/persist/whole_databases.h"
 #include "node/replication/stream_tap.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

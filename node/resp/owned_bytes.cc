@@ -1,6 +1,6 @@
 #include "node/resp/owned_bytes.h"
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

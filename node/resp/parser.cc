@@ -7,8 +7,8 @@
 
 #include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

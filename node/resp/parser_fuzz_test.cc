@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "node/resp/parser.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace {
 

@@ -4,7 +4,7 @@
 #include <cstring>
 #include <utility>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

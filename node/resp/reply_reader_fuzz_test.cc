@@ -4,7 +4,7 @@
 #include <string>
 
 #include "node/resp/reply_reader.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace {
 

@@ -3,7 +3,7 @@
 #include <cstdlib>
 #include <new>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node::simd {
 namespace {

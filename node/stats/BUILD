@@ -18,15 +18,7 @@ WITH_JEMALLOC = [
 
 cc_tests(
     name = "unit_tests",
-    exclude = ["system_clock_test.cc"] + WITH_JEMALLOC,
-    deps = [":stats"],
-)
-
-# The sanitizers replace clock_gettime themselves.
-cc_tests(
-    name = "system_clock_tests",
-    srcs = ["system_clock_test.cc"],
-    tags = ["no-sanitizer"],
+    exclude = WITH_JEMALLOC,
     deps = [":stats"],
 )
 

@@ -1,6 +1,6 @@
 #include "node/stats/slow_log.h"
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "node/tls/tls.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "node/codec/rdb_writer.h"
 #include "node/types/array.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace slotmesh::node;

@@ -5,7 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "node/resp/glob.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

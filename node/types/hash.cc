@@ -10,7 +10,7 @@
 #include "node/codec/rdb_writer.h"
 #include "node/data/hash.h"
 #include "node/types/expiry_note.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 #include <cstring>
 
 #include "node/data/size_class.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

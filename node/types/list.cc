@@ -4,7 +4,7 @@
 #include <span>
 #include <utility>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

@@ -8,7 +8,7 @@
 #include "node/codec/rdb_writer.h"
 #include "node/data/ziplist_reader.h"
 #include "node/types/list.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

@@ -12,7 +12,7 @@
 #include "node/codec/rdb_writer.h"
 #include "node/data/size_class.h"
 #include "node/resp/numbers.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

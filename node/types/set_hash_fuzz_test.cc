@@ -7,7 +7,7 @@
 #include "node/codec/rdb_writer.h"
 #include "node/types/hash.h"
 #include "node/types/set.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

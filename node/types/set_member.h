@@ -15,7 +15,7 @@
 #include "node/data/hash.h"
 #include "node/data/hash_table.h"
 #include "node/data/size_class.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

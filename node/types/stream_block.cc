@@ -1,7 +1,7 @@
 #include "node/types/stream_block.h"
 
 #include "absl/container/inlined_vector.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

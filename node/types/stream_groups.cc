@@ -1,6 +1,6 @@
 #include "node/types/stream_groups.h"
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "absl/status/status.h"
 #include "node/types/stream.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -1,7 +1,7 @@
 #include "node/types/stream_producers.h"
 
 #include "node/data/hash.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

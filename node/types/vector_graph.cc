@@ -8,7 +8,7 @@
 #include "absl/container/inlined_vector.h"
 #include "absl/random/uniform_real_distribution.h"
 #include "node/data/prefetch.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "node/types/vector_set_type.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {}  // namespace

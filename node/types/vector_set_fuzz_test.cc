@@ -10,7 +10,7 @@
 
 #include "node/codec/rdb_writer.h"
 #include "node/types/vector_set.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

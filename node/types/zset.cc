@@ -5,7 +5,7 @@
 #include <string>
 
 #include "node/resp/numbers.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {

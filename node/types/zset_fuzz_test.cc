@@ -6,7 +6,7 @@
 
 #include "node/codec/rdb_writer.h"
 #include "node/types/zset.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace {
 

@@ -7,13 +7,13 @@
 #include <algorithm>
 
 #include "gossip/sim/disk.h"
+#include "slots/encoding.h"
 #include "slots/ledger/ledger_messages.h"
 #include "slots/ledger/map_codec.h"
 #include "slots/ledger/state.h"
 #include "slots/ledger/storage.h"
 #include "slots/ledger/testing/log_disk_sim.h"
 #include "slots/ledger/testing/random_entries.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {
 namespace {
@@ -48,7 +48,7 @@ SnapshotPtr SomeSnapshot() {
 
 // All files of a folder as one text.
 std::string Pack(sim::SimDisk& disk) {
-  Writer writer;
+  slots::Writer writer;
   for (const std::string& name : disk.List()) {
     writer.PutBlob(name);
     writer.PutBlob(*disk.Read(name));
@@ -71,7 +71,7 @@ std::string SomeFiles() {
 
 absl::StatusOr<std::string> FilesAgain(const std::string& bytes) {
   sim::SimDisk disk{sim::Random(1)};
-  for (Reader reader(bytes); reader.ok() && reader.left() > 0;) {
+  for (slots::Reader reader(bytes); reader.ok() && reader.left() > 0;) {
     const std::string_view name = reader.GetBlob(100);
     if (!disk.Append(name, reader.GetBlob(1 << 20)).ok()) return absl::InternalError("no disk");
   }

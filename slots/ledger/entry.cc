@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "slots/encoding.h"
 #include "slots/ledger/fields.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {
 namespace {
@@ -36,7 +36,7 @@ static_assert(TagsRise(std::make_index_sequence<std::variant_size_v<Change>>()))
 
 // Puts the alternative of `tag` into `change` and reads its fields. False if there is none.
 template <size_t I = 0>
-bool ReadChange(uint64_t tag, Reader& reader, Change& change) {
+bool ReadChange(uint64_t tag, slots::Reader& reader, Change& change) {
   if constexpr (I == std::variant_size_v<Change>) {
     return false;
   } else {
@@ -55,7 +55,7 @@ std::string_view ChangeName(const Change& change) { return kEntryNames[change.in
 uint32_t SinceProtocol(const Change& change) { return SinceOf(change); }
 
 std::string EncodeEntry(const Entry& entry) {
-  Writer writer;
+  slots::Writer writer;
   writer(kEntryVersion);
   std::visit([&writer](const auto& change) { writer(change.kTag); }, entry.change);
   writer(entry.proposal);
@@ -70,10 +70,11 @@ absl::StatusOr<Entry> DecodeEntry(std::string_view bytes) {
     return absl::InvalidArgumentError(absl::StrCat(kWhat, ": ", bytes.size(), " bytes long"));
   }
   const std::string_view body = bytes.substr(0, bytes.size() - kChecksumBytes);
-  if (Reader(bytes.substr(body.size())).GetFixed32() != static_cast<uint32_t>(Checksum(body))) {
+  if (slots::Reader(bytes.substr(body.size())).GetFixed32() !=
+      static_cast<uint32_t>(slots::Checksum(body))) {
     return absl::InvalidArgumentError(absl::StrCat(kWhat, ": the checksum does not match"));
   }
-  Reader reader(body);
+  slots::Reader reader(body);
   uint8_t version = 0;
   reader(version);
   if (reader.ok() && version != kEntryVersion) {

@@ -5,10 +5,10 @@
 
 #include <set>
 
+#include "slots/encoding.h"
 #include "slots/ledger/map_codec.h"
 #include "slots/ledger/state.h"
 #include "slots/ledger/testing/random_entries.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {
 namespace {
@@ -18,8 +18,8 @@ using testing::RandomEntries;
 // `body` with the checksum that fits it.
 std::string WithChecksum(std::string_view body) {
   std::string bytes(body);
-  Writer writer;
-  writer.PutFixed32(static_cast<uint32_t>(Checksum(body)));
+  slots::Writer writer;
+  writer.PutFixed32(static_cast<uint32_t>(slots::Checksum(body)));
   return bytes + writer.bytes();
 }
 
@@ -106,14 +106,14 @@ TEST(EntryTest, UnknownVersionAndTagSaySo) {
 }
 
 TEST(EntryTest, ALongListInAShortEntryTakesNoMemory) {
-  Writer writer;
+  slots::Writer writer;
   writer(kEntryVersion, VotersChanged::kTag, ProposalId{}.node, uint64_t{0}, uint64_t{0});
   writer.PutVarint(uint64_t{1} << 60);
   EXPECT_FALSE(DecodeEntry(WithChecksum(writer.bytes())).ok());
 }
 
 TEST(EntryTest, OverlongTextIsRefused) {
-  Entry entry{.change = MoveAborted{{}, std::string(kWireStringMax + 1, 'x')}};
+  Entry entry{.change = MoveAborted{{}, std::string(slots::kWireStringMax + 1, 'x')}};
   EXPECT_FALSE(DecodeEntry(EncodeEntry(entry)).ok());
 }
 
@@ -212,9 +212,9 @@ TEST(MapCodecTest, OnlyAViewWithNamespacesNeedsFormat9) {
 
 TEST(MapCodecTest, SlotsEndWithTheLastWholeSlot) {
   const auto reads = [](uint64_t first, uint64_t more) {
-    Writer writer;
+    slots::Writer writer;
     writer(uint64_t{1}, first, more);
-    Reader reader(writer.bytes());
+    slots::Reader reader(writer.bytes());
     slots::SlotSet set;
     reader(set);
     return reader.Finish("slots").ok();

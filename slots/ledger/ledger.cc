@@ -5,7 +5,7 @@
 
 #include "absl/random/distributions.h"
 #include "absl/strings/str_cat.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 #include "slots/ledger/ledger_impl.h"
 
 namespace slotmesh::ledger {

@@ -4,21 +4,21 @@
 #include <cstdint>
 #include <string_view>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
+#include "slots/encoding.h"
 #include "slots/ledger/entry.h"
 #include "slots/ledger/ledger_messages.h"
 #include "slots/ledger/map_codec.h"
 #include "slots/ledger/raft_types.h"
 #include "slots/ledger/state.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {
 namespace {
 
 // Behind a checksum that fits, so that more than the checksum is tried.
 std::string Sealed(std::string_view body) {
-  Writer writer;
-  writer.PutFixed32(static_cast<uint32_t>(Checksum(body)));
+  slots::Writer writer;
+  writer.PutFixed32(static_cast<uint32_t>(slots::Checksum(body)));
   return std::string(body) + writer.bytes();
 }
 

@@ -1,10 +1,10 @@
 #include "slots/ledger/ledger_messages.h"
 
 #include "absl/strings/str_cat.h"
+#include "slots/encoding.h"
 #include "slots/ledger/fields.h"
 #include "slots/ledger/map_codec.h"
 #include "slots/ledger/recent_changes.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {
 namespace {
@@ -120,7 +120,7 @@ void Fields(Archive& a, LeaseReleaseFrame& x) {
 namespace {
 
 template <size_t I = 0>
-bool ReadBody(uint8_t kind, Reader& reader, LedgerBody& body) {
+bool ReadBody(uint8_t kind, slots::Reader& reader, LedgerBody& body) {
   if constexpr (I == std::variant_size_v<LedgerBody>) {
     return false;
   } else {
@@ -137,7 +137,7 @@ bool ReadBody(uint8_t kind, Reader& reader, LedgerBody& body) {
 uint32_t SinceProtocol(const LedgerBody& body) { return SinceOf(body); }
 
 std::string EncodeLedgerMessage(const LedgerMessage& message) {
-  Writer writer;
+  slots::Writer writer;
   std::visit([&](const auto& body) { writer(kMessageVersion, body.kKind, message.log, body); },
              message.body);
   return writer.Take();
@@ -145,7 +145,7 @@ std::string EncodeLedgerMessage(const LedgerMessage& message) {
 
 absl::StatusOr<LedgerMessage> DecodeLedgerMessage(std::string_view bytes) {
   constexpr char kWhat[] = "ledger message";
-  Reader reader(bytes);
+  slots::Reader reader(bytes);
   uint8_t version = 0;
   uint8_t kind = 0;
   LedgerMessage message;

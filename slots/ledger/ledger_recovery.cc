@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
+#include "slots/encoding.h"
 #include "slots/ledger/ledger_impl.h"
 #include "slots/ledger/map_codec.h"
 #include "slots/ledger/protocol_in_use.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {
 namespace {
@@ -83,7 +83,9 @@ Standing Ledger::Impl::StandingWith(const std::shared_ptr<const View>& stored) c
                     .votes = raft_.is_voter(),
                     .generation = committed->map.version.generation,
                     .sequence = committed->map.version.sequence};
-  const auto add = [&](const View& view) { standing.views.push_back(Checksum(EncodeView(view))); };
+  const auto add = [&](const View& view) {
+    standing.views.push_back(slots::Checksum(EncodeView(view)));
+  };
   add(*committed);
   const std::optional<State> replayed = Replay(*committed, add);
   const View& newest = replayed.has_value() ? replayed->view() : *committed;

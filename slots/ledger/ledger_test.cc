@@ -5,9 +5,9 @@
 
 #include <random>
 
+#include "slots/encoding.h"
 #include "slots/ledger/ledger_messages.h"
 #include "slots/ledger/testing/cluster_sim.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {
 namespace {
@@ -98,8 +98,8 @@ TEST(LedgerFileTest, ALogOfAnOlderVersionIsRefusedBeforeAnythingHappens) {
   std::string old = EncodeEntry({{}, EpochBumped{}});
   old.resize(old.size() - 4);
   old[1] = 19;  // The tag.
-  Writer checksum;
-  checksum.PutFixed32(static_cast<uint32_t>(Checksum(old)));
+  slots::Writer checksum;
+  checksum.PutFixed32(static_cast<uint32_t>(slots::Checksum(old)));
   old += checksum.bytes();
   ServerRecord record{.server = 5, .log = testing::Log(1)};
   const std::string first = EncodeEntry({{}, LogCreated{testing::Log(1), absl::UnixEpoch(), 1}});

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "slots/encoding.h"
 #include "slots/ledger/fields.h"
-#include "slots/ledger/wire.h"
 #include "slots/slot_map.h"
 
 namespace slotmesh::slots {
@@ -142,7 +142,7 @@ uint8_t VersionOf(const View& view) {
 }
 
 // REQUIRES: the map's nodes are as they were read, maybe in no order.
-void ReadLabels(Reader& reader, slots::SlotMapData& map) {
+void ReadLabels(slots::Reader& reader, slots::SlotMapData& map) {
   std::vector<Labelled> list;
   reader(list);
   auto node = map.nodes.begin();
@@ -155,7 +155,7 @@ void ReadLabels(Reader& reader, slots::SlotMapData& map) {
   }
 }
 
-void ReadPorts(Reader& reader, slots::SlotMapData& map) {
+void ReadPorts(slots::Reader& reader, slots::SlotMapData& map) {
   std::vector<MemberPorts> list;
   reader(list);
   auto node = map.nodes.begin();
@@ -173,10 +173,11 @@ absl::StatusOr<View> ReadView(std::string_view bytes) {
     return absl::InvalidArgumentError(absl::StrCat("view: ", bytes.size(), " bytes long"));
   }
   const std::string_view body = bytes.substr(0, bytes.size() - 4);
-  if (Reader(bytes.substr(body.size())).GetFixed32() != static_cast<uint32_t>(Checksum(body))) {
+  if (slots::Reader(bytes.substr(body.size())).GetFixed32() !=
+      static_cast<uint32_t>(slots::Checksum(body))) {
     return absl::InvalidArgumentError("view: the checksum does not match");
   }
-  Reader reader(body);
+  slots::Reader reader(body);
   uint8_t version = 0;
   uint8_t kind = 0;
   reader(version, kind);
@@ -208,7 +209,7 @@ absl::StatusOr<View> ReadView(std::string_view bytes) {
 
 std::string EncodeView(const View& view) {
   const uint8_t version = VersionOf(view);
-  Writer writer;
+  slots::Writer writer;
   writer(version, kKindOfView, view);
   if (version >= kVersionWithLabels) writer(LabelsOf(view.map));
   if (version >= kVersionWithDatabases) writer(view.databases, view.retired, view.leftovers);

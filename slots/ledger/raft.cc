@@ -6,7 +6,7 @@
 #include <tuple>
 #include <utility>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::ledger {
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "absl/random/distributions.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 #include "slots/ledger/raft.h"
 
 namespace slotmesh::ledger {

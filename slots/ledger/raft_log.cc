@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::ledger {
 

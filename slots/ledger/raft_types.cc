@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "slots/encoding.h"
 #include "slots/ledger/entry.h"
 #include "slots/ledger/map_codec.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {
 namespace {
@@ -68,7 +68,7 @@ namespace {
 
 template <typename T>
 std::string EncodeRaftValue(const T& value) {
-  Writer writer;
+  slots::Writer writer;
   writer(kRaftVersion, value);
   writer.PutChecksum();
   return writer.Take();
@@ -78,10 +78,11 @@ template <typename T>
 absl::StatusOr<T> DecodeRaftValue(const char* what, std::string_view bytes) {
   if (bytes.size() < 5) return absl::InvalidArgumentError(absl::StrCat(what, ": it is too short"));
   const std::string_view body = bytes.substr(0, bytes.size() - 4);
-  if (Reader(bytes.substr(body.size())).GetFixed32() != static_cast<uint32_t>(Checksum(body))) {
+  if (slots::Reader(bytes.substr(body.size())).GetFixed32() !=
+      static_cast<uint32_t>(slots::Checksum(body))) {
     return absl::InvalidArgumentError(absl::StrCat(what, ": the checksum does not match"));
   }
-  Reader reader(body);
+  slots::Reader reader(body);
   uint8_t version = 0;
   reader(version);
   if (version != kRaftVersion) {
@@ -94,7 +95,7 @@ absl::StatusOr<T> DecodeRaftValue(const char* what, std::string_view bytes) {
   return value;
 }
 
-void CheckEntries(Reader& reader, const RaftMessage& message) {
+void CheckEntries(slots::Reader& reader, const RaftMessage& message) {
   Index index = message.index;
   Term term = message.log_term;
   for (const LogEntry& entry : message.entries) {

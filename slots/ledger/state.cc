@@ -4,11 +4,11 @@
 #include <tuple>
 
 #include "absl/strings/str_cat.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
+#include "slots/encoding.h"
 #include "slots/ledger/apply.h"
 #include "slots/ledger/fields.h"
 #include "slots/ledger/map_codec.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {
 namespace {
@@ -50,7 +50,7 @@ Verdict Make(const View& view, const Change& change, View* next) {
 
 // Reads and writes what State keeps to itself.
 struct StateCodec {
-  static void Write(const State& state, Writer& writer) {
+  static void Write(const State& state, slots::Writer& writer) {
     writer(kStateVersion, state.applied_);
     writer.PutBlob(EncodeView(state.view()));
     writer.PutVarint(state.windows_.size());
@@ -66,7 +66,7 @@ struct StateCodec {
     writer.PutChecksum();
   }
 
-  static void ReadOutcome(Reader& reader, State::Outcome& outcome) {
+  static void ReadOutcome(slots::Reader& reader, State::Outcome& outcome) {
     ApplyResult& result = outcome.result;
     uint8_t refusal = 0;
     reader(outcome.counter, refusal, result.message, result.sequence, result.changed);
@@ -74,7 +74,7 @@ struct StateCodec {
     result.refusal = static_cast<Refusal>(refusal);
   }
 
-  static void ReadWindows(Reader& reader, State& state) {
+  static void ReadWindows(slots::Reader& reader, State& state) {
     const uint64_t count = reader.GetVarint();
     if (count > kWindowsMax) return reader.Fail("the proposal windows are too many");
     for (uint64_t i = 0; i < count && reader.ok(); ++i) {
@@ -204,7 +204,7 @@ absl::StatusOr<std::shared_ptr<const View>> Advance(const View& view,
 }
 
 std::string State::Serialize() const {
-  Writer writer;
+  slots::Writer writer;
   StateCodec::Write(*this, writer);
   return writer.Take();
 }
@@ -220,11 +220,12 @@ absl::StatusOr<State> State::Restore(std::string_view bytes) {
   constexpr char kWhat[] = "ledger state";
   if (bytes.size() < 4) return absl::InvalidArgumentError(absl::StrCat(kWhat, ": too short"));
   const std::string_view body = bytes.substr(0, bytes.size() - 4);
-  if (Reader(bytes.substr(body.size())).GetFixed32() != static_cast<uint32_t>(Checksum(body))) {
+  if (slots::Reader(bytes.substr(body.size())).GetFixed32() !=
+      static_cast<uint32_t>(slots::Checksum(body))) {
     return absl::InvalidArgumentError(absl::StrCat(kWhat, ": the checksum does not match"));
   }
   State state;
-  Reader reader(body);
+  slots::Reader reader(body);
   uint8_t version = 0;
   reader(version);
   if (reader.ok() && version != kStateVersion) {

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "slots/host_port.h"
+#include "slots/base/host_port.h"
 #include "slots/ledger/apply.h"
 #include "slots/ledger/required_modules.h"
 

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <set>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 #include "slots/ledger/apply.h"
 #include "slots/ledger/state.h"
 

@@ -6,9 +6,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
+#include "slots/encoding.h"
 #include "slots/ledger/entry.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::ledger {
 namespace {
@@ -36,7 +36,7 @@ bool AllZeros(std::string_view bytes) {
 }
 
 std::string SegmentHead(uint64_t number) {
-  Writer writer;
+  slots::Writer writer;
   writer.PutFixed64(kSegmentMagic);
   writer.PutFixed64(number);
   writer.PutChecksum();
@@ -44,14 +44,14 @@ std::string SegmentHead(uint64_t number) {
 }
 
 std::string Batch(uint64_t place, const Persist& persist) {
-  Writer payload;
+  slots::Writer payload;
   payload(persist.hard.term, persist.hard.vote);
   payload.PutVarint(persist.entries.size());
   for (const LogEntry& entry : persist.entries) payload.PutBlob(EncodeLogEntry(entry));
-  Writer head;
+  slots::Writer head;
   head.PutFixed32(static_cast<uint32_t>(payload.bytes().size()));
   head.PutFixed64(place);
-  head.PutFixed64(Checksum(payload.bytes()));
+  head.PutFixed64(slots::Checksum(payload.bytes()));
   head.PutChecksum();
   return head.Take() + payload.bytes();
 }
@@ -111,11 +111,11 @@ absl::Status FileStorage::ReadMeta() {
   if (!bytes.ok()) return bytes.status();
   if (bytes->size() < 12) return Corrupt(kMeta, 0, "the file is too short");
   const std::string_view body = std::string_view(*bytes).substr(0, bytes->size() - 4);
-  Reader check(std::string_view(*bytes).substr(body.size()));
-  if (check.GetFixed32() != static_cast<uint32_t>(Checksum(body))) {
+  slots::Reader check(std::string_view(*bytes).substr(body.size()));
+  if (check.GetFixed32() != static_cast<uint32_t>(slots::Checksum(body))) {
     return Corrupt(kMeta, 0, "the checksum does not match");
   }
-  Reader reader(body);
+  slots::Reader reader(body);
   if (reader.GetFixed64() != kMetaMagic) return Corrupt(kMeta, 0, "the format is not known");
   reader(meta_);
   const absl::Status status = reader.Finish("content");
@@ -149,11 +149,11 @@ absl::Status FileStorage::ReadSegment(StoredLog* log) {
   for (uint64_t offset = kHeadBytes; offset < bytes.size();) {
     const std::string_view rest = bytes.substr(offset);
     if (rest.size() < kBatchHeadBytes || AllZeros(rest)) return CutTail(offset, rest.size(), log);
-    Reader head(rest.substr(0, kBatchHeadBytes));
+    slots::Reader head(rest.substr(0, kBatchHeadBytes));
     const uint32_t length = head.GetFixed32();
     const uint64_t place = head.GetFixed64();
     const uint64_t checksum = head.GetFixed64();
-    if (head.GetFixed32() != static_cast<uint32_t>(Checksum(rest.substr(0, 20)))) {
+    if (head.GetFixed32() != static_cast<uint32_t>(slots::Checksum(rest.substr(0, 20)))) {
       return Corrupt(name, offset, "a batch's head is damaged");
     }
     if (place != batches_ + 1) {
@@ -161,7 +161,7 @@ absl::Status FileStorage::ReadSegment(StoredLog* log) {
     }
     if (rest.size() - kBatchHeadBytes < length) return CutTail(offset, rest.size(), log);
     const std::string_view payload = rest.substr(kBatchHeadBytes, length);
-    if (Checksum(payload) != checksum) {
+    if (slots::Checksum(payload) != checksum) {
       const bool last = rest.size() == kBatchHeadBytes + length;
       const std::string_view end =
           payload.substr(length - std::min<size_t>(length, kUnwrittenZeros));
@@ -179,7 +179,7 @@ absl::Status FileStorage::ReadSegment(StoredLog* log) {
 
 absl::Status FileStorage::ReadBatch(const std::string& payload, uint64_t offset, StoredLog* log) {
   const std::string name = SegmentName(meta_.segment);
-  Reader reader(payload);
+  slots::Reader reader(payload);
   reader(log->hard.term, log->hard.vote);
   const uint64_t count = reader.GetVarint();
   for (uint64_t i = 0; i < count && reader.ok(); ++i) {
@@ -241,7 +241,7 @@ absl::Status FileStorage::WriteNew(const std::string& name, const std::string& b
 }
 
 absl::Status FileStorage::WriteMeta(const Meta& meta) {
-  Writer writer;
+  slots::Writer writer;
   writer.PutFixed64(kMetaMagic);
   writer(meta);
   writer.PutChecksum();

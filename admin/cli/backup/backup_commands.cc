@@ -27,9 +27,9 @@
 #include "admin/store/open_store.h"
 #include "admin/view/health_report.h"
 #include "admin/view/json_output.h"
-#include "admin/view/plain_text.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -8,7 +8,7 @@
 #include "admin/repository/restore_plan.h"
 #include "admin/repository/time_text.h"
 #include "admin/view/json_output.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

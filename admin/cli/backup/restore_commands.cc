@@ -19,8 +19,8 @@
 #include "admin/restore/rdb_export.h"
 #include "admin/restore/restore.h"
 #include "admin/view/json_output.h"
-#include "admin/view/plain_text.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

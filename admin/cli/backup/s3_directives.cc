@@ -8,7 +8,7 @@
 
 #include "admin/store/aws_settings.h"
 #include "admin/store/s3_bucket.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -17,8 +17,8 @@
 #include "admin/cli/table.h"
 #include "admin/console/load_json.h"
 #include "admin/load/totals.h"
-#include "admin/view/plain_text.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -12,7 +12,7 @@
 #include "admin/cli/table.h"
 #include "admin/console/load_json.h"
 #include "admin/load/totals.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -16,9 +16,9 @@
 #include "admin/rpc/wire_names.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
-#include "admin/view/plain_text.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::admin {
 namespace {

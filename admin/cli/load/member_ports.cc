@@ -12,9 +12,9 @@
 #include "admin/session/blocked_node.h"
 #include "admin/session/choose.h"
 #include "admin/session/connect.h"
-#include "admin/view/plain_text.h"
 #include "node/threads/in_parallel.h"
-#include "slots/strings.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 

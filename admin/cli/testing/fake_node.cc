@@ -9,8 +9,8 @@
 
 #include "absl/time/clock.h"
 #include "admin/resp/locate.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {

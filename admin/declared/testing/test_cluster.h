@@ -13,7 +13,7 @@
 #include "admin/view/cluster_view.h"
 #include "admin/view/testing/test_maps.h"
 #include "gtest/gtest.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 

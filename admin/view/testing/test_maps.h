@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"
 #include "slots/slot_set.h"

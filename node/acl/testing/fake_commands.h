@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "node/acl/commands.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

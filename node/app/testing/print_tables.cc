@@ -21,8 +21,8 @@
 #include "node/process/stop_signals.h"
 #include "node/process/supervisor.h"
 #include "node/registry/argument_notation.h"
-#include "node/stats/log.h"
-#include "node/stats/system_clock.h"
+#include "slots/base/log.h"
+#include "slots/base/system_clock.h"
 
 namespace slotmesh::node {
 namespace {

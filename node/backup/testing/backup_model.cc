@@ -6,7 +6,7 @@
 #include "absl/cleanup/cleanup.h"
 #include "admin/backup/replay_log.h"
 #include "admin/repository/stored_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node::backup_sim {
 namespace {

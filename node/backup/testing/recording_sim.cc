@@ -10,8 +10,8 @@
 #include "admin/view/cluster_view.h"
 #include "admin/view/testing/test_maps.h"
 #include "node/backup/testing/backup_model.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node::backup_sim {
 namespace {

@@ -8,7 +8,7 @@
 #include "node/replication/stream_tap.h"
 #include "node/resp/numbers.h"
 #include "node/resp/request_text.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node::backup_sim {
 namespace {

@@ -12,7 +12,7 @@
 #include "node/commands/pubsub/pubsub.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/engine/single_port.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

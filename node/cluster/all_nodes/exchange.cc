@@ -3,7 +3,7 @@
 #include <optional>
 #include <variant>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node::all_nodes {
 namespace {

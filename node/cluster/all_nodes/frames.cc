@@ -4,7 +4,7 @@
 
 #include "node/cluster/link/little_endian.h"
 #include "node/cluster/link/pubsub_tag.h"
-#include "slots/varint.h"
+#include "slots/base/varint.h"
 
 namespace slotmesh::node::all_nodes {
 namespace {

@@ -8,7 +8,7 @@
 #include "node/cluster/all_nodes/exchange.h"
 #include "node/cluster/all_nodes/frames.h"
 #include "node/cluster/all_nodes/testing/test_network.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node::all_nodes {
 namespace {

@@ -17,9 +17,9 @@
 #include "node/engine/server_observer.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "slots/base/host_port.h"
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/host_port.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node::cluster_commands {
 namespace {

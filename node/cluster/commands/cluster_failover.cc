@@ -6,8 +6,8 @@
 #include "node/cluster/link/promotion.h"
 #include "node/engine/flush.h"
 #include "node/resp/errors.h"
+#include "slots/base/strings.h"
 #include "slots/ledger/required_modules.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -3,7 +3,7 @@
 #include "node/cluster/commands/cluster_failover.h"
 #include "node/cluster/commands/cluster_propose.h"
 #include "node/cluster/migration/testing/move_world.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

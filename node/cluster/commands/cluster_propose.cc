@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "node/cluster/link/decision_status.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node::cluster_commands {
 namespace {

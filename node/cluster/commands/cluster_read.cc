@@ -9,8 +9,8 @@
 #include "node/cluster/pubsub/forwarder.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node::cluster_commands {
 namespace {

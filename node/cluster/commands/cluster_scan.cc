@@ -17,9 +17,9 @@
 #include "node/commands/common/scan_request.h"
 #include "node/data/hash.h"
 #include "node/resp/numbers.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 #include "slots/slot_tag.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node::cluster_commands {
 namespace {

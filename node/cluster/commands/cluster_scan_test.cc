@@ -9,9 +9,9 @@
 #include "absl/strings/str_split.h"
 #include "gtest/gtest.h"
 #include "node/cluster/migration/testing/move_world.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 #include "slots/slot_tag.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

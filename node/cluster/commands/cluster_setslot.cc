@@ -10,7 +10,7 @@
 #include "node/cluster/migration/slot_handover.h"
 #include "node/cluster/serving/slot_release.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node::cluster_commands {
 namespace {

@@ -1,8 +1,8 @@
 // CLUSTER SLOT-STATS, and what is counted for it. The first node owns all slots.
 #include "gtest/gtest.h"
 #include "node/cluster/migration/testing/move_world.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

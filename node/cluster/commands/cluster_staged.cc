@@ -3,7 +3,7 @@
 #include "node/cluster/commands/cluster_family.h"
 #include "node/cluster/migration/staged_command.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node::cluster_commands {
 

@@ -13,8 +13,8 @@
 #include "node/engine/flush.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node::cluster_commands {
 namespace {

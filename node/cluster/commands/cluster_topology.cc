@@ -6,8 +6,8 @@
 
 #include "node/cluster/commands/cluster_family.h"
 #include "node/resp/errors.h"
+#include "slots/base/strings.h"
 #include "slots/redirect.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node::cluster_commands {
 namespace {

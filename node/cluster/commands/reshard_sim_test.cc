@@ -9,8 +9,8 @@
 #include "node/cluster/migration/testing/move_world.h"
 #include "node/commands/migrate/migrate.h"
 #include "node/resp/reply_reader.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

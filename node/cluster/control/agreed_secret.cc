@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_split.h"
 #include "node/cluster/control/node_record.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "node/cluster/control/questions.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

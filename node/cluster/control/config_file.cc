@@ -5,9 +5,9 @@
 
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/link/library_digest.h"
-#include "slots/check.h"
-#include "slots/ledger/wire.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::node {
 namespace {
@@ -19,32 +19,32 @@ constexpr size_t kStagedBytesMax = 4 * kSharedConfigBytesMax;
 constexpr size_t kSpareFileBytes = size_t{1} << 20;
 
 std::string WithLengthAndChecksum(std::string_view frame) {
-  ledger::Writer length;
+  slots::Writer length;
   length.PutFixed32(static_cast<uint32_t>(frame.size()));
-  ledger::Writer checksum;
-  checksum.PutFixed32(static_cast<uint32_t>(ledger::Checksum(frame)));
+  slots::Writer checksum;
+  checksum.PutFixed32(static_cast<uint32_t>(slots::Checksum(frame)));
   return StrCat(length.bytes(), frame, checksum.bytes());
 }
 
 // Absent unless `bytes` begin with a whole frame.
 std::optional<std::string_view> FirstFrameOf(std::string_view bytes) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   const std::string_view frame = reader.GetRaw(reader.GetFixed32());
   const uint32_t checksum = reader.GetFixed32();
   const bool whole =
-      reader.ok() && !frame.empty() && checksum == static_cast<uint32_t>(ledger::Checksum(frame));
+      reader.ok() && !frame.empty() && checksum == static_cast<uint32_t>(slots::Checksum(frame));
   return whole ? std::optional(frame) : std::nullopt;
 }
 
 // A crash damages only the end of the file, so no whole frame follows the first bad one.
 bool IsTornTail(std::string_view bytes) {
-  const size_t next = size_t{ledger::Reader(bytes).GetFixed32()} + kConfigFrameOverhead;
+  const size_t next = size_t{slots::Reader(bytes).GetFixed32()} + kConfigFrameOverhead;
   return next >= bytes.size() || !FirstFrameOf(bytes.substr(next)).has_value();
 }
 
 std::string FrameOf(ConfigFrame kind, const slots::MapVersion& version,
                     const ledger::ConfigDigest& digest, std::string_view change) {
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(static_cast<uint8_t>(kind), version.log, version.generation, version.sequence, digest);
   writer.PutBlob(change);
   return writer.Take();
@@ -79,7 +79,7 @@ absl::StatusOr<std::unique_ptr<ConfigFile>> ConfigFile::Open(ledger::LogDisk& fo
 }
 
 bool ConfigFile::Replay(std::string_view frame, bool is_first) {
-  ledger::Reader reader(frame);
+  slots::Reader reader(frame);
   uint8_t number = 0;
   slots::MapVersion version;
   ledger::ConfigDigest digest;

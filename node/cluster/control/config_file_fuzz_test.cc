@@ -6,9 +6,9 @@
 #include "gossip/sim/disk.h"
 #include "node/cluster/control/config_file.h"
 #include "node/cluster/control/config_questions.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
+#include "slots/encoding.h"
 #include "slots/ledger/testing/log_disk_sim.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::node {
 namespace {
@@ -27,15 +27,15 @@ void OpenAsConfigFile(std::string_view bytes) {
 
 // Mutations rarely keep a checksum right, so this gives each frame a new one.
 std::string WithRepairedChecksums(std::string_view bytes) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   std::string repaired;
   while (reader.ok() && reader.left() > 0) {
     const std::string_view frame = reader.GetRaw(reader.GetFixed32());
     reader.GetFixed32();
-    ledger::Writer length;
+    slots::Writer length;
     length.PutFixed32(static_cast<uint32_t>(frame.size()));
-    ledger::Writer checksum;
-    checksum.PutFixed32(static_cast<uint32_t>(ledger::Checksum(frame)));
+    slots::Writer checksum;
+    checksum.PutFixed32(static_cast<uint32_t>(slots::Checksum(frame)));
     repaired.append(length.bytes()).append(frame).append(checksum.bytes());
   }
   return repaired;

@@ -1,6 +1,6 @@
 #include "node/cluster/control/config_questions.h"
 
-#include "slots/ledger/wire.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::node {
 namespace {
@@ -11,14 +11,14 @@ constexpr uint8_t kConfigMessageVersion = 1;
 
 std::string Encode(const ConfigMessage& message) {
   const slots::MapVersion& version = message.version;
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(kConfigMessageVersion, version.log, version.generation, version.sequence, message.base,
          message.digest, message.whole, message.changes);
   return writer.Take();
 }
 
 absl::StatusOr<ConfigMessage> DecodeConfigMessage(std::string_view bytes) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   uint8_t format = 0;
   ConfigMessage message;
   slots::MapVersion& version = message.version;
@@ -26,7 +26,7 @@ absl::StatusOr<ConfigMessage> DecodeConfigMessage(std::string_view bytes) {
          message.whole);
   if (format != kConfigMessageVersion) reader.Fail("its version is unknown");
   const uint64_t count = reader.GetVarint();
-  if (count > ledger::kWireListMax) reader.Fail("it has too many changes");
+  if (count > slots::kWireListMax) reader.Fail("it has too many changes");
   for (uint64_t i = 0; i < count && reader.ok(); ++i) {
     message.changes.emplace_back(reader.GetBlob(bytes.size()));
   }

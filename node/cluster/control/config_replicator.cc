@@ -6,8 +6,8 @@
 #include "node/cluster/link/decision_status.h"
 #include "node/cluster/link/library_digest.h"
 #include "node/cluster/link/rotated_secret.h"
+#include "slots/base/strings.h"
 #include "slots/slot_map.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,7 +7,7 @@
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
 #include "node/cluster/control/testing/control_sim.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -11,7 +11,7 @@
 #include "gtest/gtest.h"
 #include "node/cluster/control/config_replicator.h"
 #include "node/cluster/control/testing/control_safety_fixture.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

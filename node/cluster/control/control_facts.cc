@@ -1,6 +1,6 @@
 #include "node/cluster/control/control_facts.h"
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

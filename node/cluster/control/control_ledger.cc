@@ -4,7 +4,7 @@
 
 #include "gossip/members.h"
 #include "node/cluster/control/control_node.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -9,7 +9,7 @@
 #include "gtest/gtest.h"
 #include "node/cluster/control/testing/control_sim.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

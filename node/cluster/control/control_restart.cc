@@ -1,7 +1,7 @@
 // ControlNode: a restart without a majority (stored_map.h), and the recovery of a lost quorum
 // (recovery_machine.h).
 #include "node/cluster/control/control_node.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

@@ -11,7 +11,7 @@
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
 #include "node/cluster/link/promotion.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

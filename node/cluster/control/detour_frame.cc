@@ -1,7 +1,7 @@
 #include "node/cluster/control/detour_frame.h"
 
 #include "gossip/bus/transport.h"
-#include "slots/ledger/wire.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::node {
 namespace {
@@ -11,7 +11,7 @@ constexpr uint8_t kDetourVersion = 1;
 }  // namespace
 
 std::string Encode(const DetourFrame& frame) {
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(kDetourVersion, frame.origin, frame.boot, frame.protocol, frame.target, frame.hears_target,
          static_cast<uint8_t>(frame.kind));
   writer.PutBlob(frame.payload);
@@ -19,7 +19,7 @@ std::string Encode(const DetourFrame& frame) {
 }
 
 absl::StatusOr<DetourFrame> DecodeDetourFrame(std::string_view bytes) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   DetourFrame frame;
   uint8_t version = 0;
   uint8_t kind = 0;

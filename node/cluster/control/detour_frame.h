@@ -1,7 +1,7 @@
 // The payload of bus::FrameKind::kDetour: a control frame that travels through a third member
 // (detours.h). It exists since protocol 4.
 //
-// A plain value and its encoding (slots/ledger/wire.h): a version byte, then the fields. Pure
+// A plain value and its encoding (slots/encoding.h): a version byte, then the fields. Pure
 // functions. Decoding returns an invalid argument for all other bytes.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_DETOUR_FRAME_H_
 #define SLOTMESH_NODE_CLUSTER_CONTROL_DETOUR_FRAME_H_

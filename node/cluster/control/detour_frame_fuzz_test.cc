@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "node/cluster/control/detour_frame.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   namespace node = slotmesh::node;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "node/cluster/link/promotion.h"
+#include "slots/base/strings.h"
 #include "slots/ledger/required_modules.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/link/decision_status.h"
-#include "slots/ledger/wire.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::node {
 namespace {
@@ -16,7 +16,7 @@ constexpr size_t kTextsMax = 1024;  // In a question.
 
 std::string EncodeBatch(const slots::LogId& log, const std::vector<LibraryText>& texts, size_t from,
                         size_t count) {
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(kLibraryRpcVersion, log);
   writer.PutVarint(count);
   for (size_t i = 0; i < count; ++i) writer.PutBlob(*texts[from + i]);
@@ -24,7 +24,7 @@ std::string EncodeBatch(const slots::LogId& log, const std::vector<LibraryText>&
 }
 
 absl::StatusOr<std::vector<LibraryText>> DecodeBatch(std::string_view bytes, slots::LogId* log) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   uint8_t version = 0;
   reader(version, *log);
   if (version != kLibraryRpcVersion) reader.Fail("another version");
@@ -204,7 +204,7 @@ void LibraryReplicator::StepPulls(const Own& own, absl::Time now, uint64_t* next
     const slots::NodeInfo* const source =
         pull.NextSource(now, *own.view, own.self, is_alive, random_);
     if (source == nullptr) continue;
-    ledger::Writer writer;
+    slots::Writer writer;
     writer(kLibraryRpcVersion, digest);
     pull.OnAsked(++*next_ask);
     out->asks.push_back({*next_ask, BusAddress(*source), std::string(kAskLibrary), writer.Take()});
@@ -302,7 +302,7 @@ absl::StatusOr<std::string> LibraryReplicator::AnswerKeep(const Own& own, absl::
 }
 
 absl::StatusOr<std::string> LibraryReplicator::AnswerGet(std::string_view payload) const {
-  ledger::Reader reader(payload);
+  slots::Reader reader(payload);
   uint8_t version = 0;
   slots::LibraryDigest digest;
   reader(version, digest);

@@ -7,7 +7,7 @@
 
 #include "gossip/sim/disk.h"
 #include "node/cluster/control/library_replicator.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 #include "slots/ledger/testing/log_disk_sim.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

@@ -8,8 +8,8 @@
 #include "gossip/sim/disk.h"
 #include "gtest/gtest.h"
 #include "node/cluster/testing/ids.h"
+#include "slots/base/strings.h"
 #include "slots/ledger/testing/log_disk_sim.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

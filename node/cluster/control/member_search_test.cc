@@ -10,7 +10,7 @@
 
 #include "gtest/gtest.h"
 #include "node/cluster/control/testing/machine_sim.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node::machine_sim {
 namespace {

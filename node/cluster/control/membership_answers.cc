@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "node/cluster/control/membership_machine.h"
+#include "slots/base/strings.h"
 #include "slots/ledger/protocol_in_use.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 
 #include "absl/random/distributions.h"
 #include "node/cluster/control/membership_machine.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

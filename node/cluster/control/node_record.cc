@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "slots/host_port.h"
-#include "slots/ledger/wire.h"
-#include "slots/strings.h"
+#include "slots/base/host_port.h"
+#include "slots/base/strings.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::node {
 namespace {
@@ -62,7 +62,7 @@ void Fields(Archive& a, NodeRecord& x) {
 std::string BusAddress(const slots::NodeInfo& node) { return JoinHostPort(node.ip, node.bus_port); }
 
 std::string EncodeNodeRecord(const NodeRecord& record) {
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(kRecordVersion, record);
   writer.PutChecksum();
   return writer.Take();
@@ -71,11 +71,11 @@ std::string EncodeNodeRecord(const NodeRecord& record) {
 absl::StatusOr<NodeRecord> DecodeNodeRecord(std::string_view bytes) {
   if (bytes.size() <= kChecksumBytes) return absl::InvalidArgumentError("the file is too short");
   const std::string_view body = bytes.substr(0, bytes.size() - kChecksumBytes);
-  const uint32_t found = ledger::Reader(bytes.substr(body.size())).GetFixed32();
-  if (found != static_cast<uint32_t>(ledger::Checksum(body))) {
+  const uint32_t found = slots::Reader(bytes.substr(body.size())).GetFixed32();
+  if (found != static_cast<uint32_t>(slots::Checksum(body))) {
     return absl::InvalidArgumentError("the checksum is wrong");
   }
-  ledger::Reader reader(body);
+  slots::Reader reader(body);
   uint8_t version = 0;
   NodeRecord record;
   reader(version);

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/container/flat_hash_map.h"
+#include "slots/base/strings.h"
 #include "slots/cluster_size.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

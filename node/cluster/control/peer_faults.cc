@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "node/cluster/control/control_facts.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -1,7 +1,7 @@
 #include "node/cluster/control/questions.h"
 
+#include "slots/encoding.h"
 #include "slots/ledger/entry.h"
-#include "slots/ledger/wire.h"
 
 namespace slotmesh::node {
 
@@ -63,14 +63,14 @@ constexpr uint8_t kQuestionVersion = 1;
 
 template <typename Question>
 std::string Write(const Question& question) {
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(kQuestionVersion, question);
   return writer.Take();
 }
 
 template <typename Question>
 absl::StatusOr<Question> Read(std::string_view bytes, std::string_view what) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   uint8_t version = 0;
   reader(version);
   if (version != kQuestionVersion) reader.Fail("another version");

@@ -5,7 +5,7 @@
 
 #include "absl/random/distributions.h"
 #include "gossip/bus/refusal.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

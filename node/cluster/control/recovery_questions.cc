@@ -1,13 +1,13 @@
 #include "node/cluster/control/recovery_questions.h"
 
-#include "slots/ledger/wire.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::node {
 namespace {
 
 constexpr uint8_t kRecoveryVersion = 1;
 
-void ReadVersion(ledger::Reader& reader) {
+void ReadVersion(slots::Reader& reader) {
   uint8_t version = 0;
   reader(version);
   if (version != kRecoveryVersion) reader.Fail("the version is unknown");
@@ -24,13 +24,13 @@ void AnswerFields(Archive& a, Answer& x) {
 }  // namespace
 
 std::string Encode(const RecoveryRequest& request) {
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(kRecoveryVersion, request.node, request.log);
   return writer.Take();
 }
 
 std::string Encode(const StandingAnswer& answer) {
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(kRecoveryVersion);
   AnswerFields(writer, answer);
   writer.PutVarint(answer.standing.voters.size());
@@ -39,7 +39,7 @@ std::string Encode(const StandingAnswer& answer) {
 }
 
 absl::StatusOr<RecoveryRequest> DecodeRecoveryRequest(std::string_view bytes) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   ReadVersion(reader);
   RecoveryRequest request;
   reader(request.node, request.log);
@@ -49,7 +49,7 @@ absl::StatusOr<RecoveryRequest> DecodeRecoveryRequest(std::string_view bytes) {
 }
 
 absl::StatusOr<StandingAnswer> DecodeStandingAnswer(std::string_view bytes) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   ReadVersion(reader);
   StandingAnswer answer;
   AnswerFields(reader, answer);

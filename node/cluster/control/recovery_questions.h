@@ -1,7 +1,7 @@
 // The requests with which survivors agree on a quorum recovery (recovery_machine.h). They exist
 // since protocol 3.
 //
-// Plain values and their encoding (slots/ledger/wire.h): a version byte, then the fields. Pure
+// Plain values and their encoding (slots/encoding.h): a version byte, then the fields. Pure
 // functions. Decoding returns an invalid argument for all other bytes.
 #ifndef SLOTMESH_NODE_CLUSTER_CONTROL_RECOVERY_QUESTIONS_H_
 #define SLOTMESH_NODE_CLUSTER_CONTROL_RECOVERY_QUESTIONS_H_

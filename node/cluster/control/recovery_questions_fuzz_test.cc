@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "node/cluster/control/recovery_questions.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   namespace node = slotmesh::node;

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "node/acl/password.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

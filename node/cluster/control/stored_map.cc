@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "slots/base/strings.h"
 #include "slots/cluster_size.h"
 #include "slots/ledger/voter_policy.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -12,7 +12,7 @@
 #include "gossip/sim/chaos.h"
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

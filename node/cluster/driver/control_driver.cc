@@ -23,8 +23,8 @@
 #include "node/cluster/driver/view_writer.h"
 #include "node/cluster/link/rotated_secret.h"
 #include "node/cluster/pubsub/peer_frames.h"
-#include "slots/host_port.h"
-#include "slots/strings.h"
+#include "slots/base/host_port.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

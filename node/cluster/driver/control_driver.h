@@ -22,9 +22,9 @@
 #include "node/cluster/driver/disk_health.h"
 #include "node/cluster/link/control_link.h"
 #include "node/engine/bus_faults.h"
-#include "node/stats/clock.h"
-#include "node/stats/log.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/clock.h"
+#include "slots/base/log.h"
+#include "slots/base/posted_tasks.h"
 
 namespace grpc {
 class Service;

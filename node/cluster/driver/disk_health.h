@@ -9,7 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/time/time.h"
 #include "node/cluster/driver/disk_reserve.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -15,8 +15,8 @@
 #include "node/cluster/control/disk_backlog.h"
 #include "node/cluster/driver/disk_health.h"
 #include "node/cluster/driver/disk_reserve.h"
-#include "node/stats/clock.h"
 #include "node/threads/lazy_thread.h"
+#include "slots/base/clock.h"
 
 namespace slotmesh::node {
 

@@ -18,7 +18,7 @@
 #include "node/cluster/control/control_node.h"
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/driver/nodes_conf_writer.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 #include "slots/ledger/log_disk.h"
 #include "slots/ledger/storage.h"
 

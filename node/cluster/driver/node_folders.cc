@@ -8,9 +8,9 @@
 
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/driver/nodes_conf_start.h"
+#include "slots/base/strings.h"
 #include "slots/ledger/log_disk.h"
 #include "slots/ledger/storage.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "node/cluster/control/node_record.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

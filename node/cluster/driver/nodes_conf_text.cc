@@ -8,8 +8,8 @@
 #include "absl/strings/str_split.h"
 #include "node/config/seed_address.h"
 #include "node/resp/numbers.h"
-#include "node/resp/text_lines.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/text_lines.h"
 
 namespace slotmesh::node {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "node/cluster/driver/nodes_conf_text.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace slotmesh;  // NOLINT: a program of one function.

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "node/cluster/control/node_record.h"
+#include "slots/base/strings.h"
 #include "slots/cluster_size.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

@@ -23,8 +23,8 @@
 #include "absl/time/time.h"
 #include "node/cluster/driver/nodes_conf_text.h"
 #include "node/cluster/link/control_link.h"
-#include "node/stats/log.h"
 #include "node/threads/lazy_thread.h"
+#include "slots/base/log.h"
 #include "slots/ledger/log_disk.h"
 #include "slots/slot_map.h"
 

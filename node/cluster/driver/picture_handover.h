@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "node/cluster/link/control_link.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "node/cluster/driver/view_file.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

@@ -10,8 +10,8 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "node/stats/log.h"
 #include "node/threads/paced_writer.h"
+#include "slots/base/log.h"
 #include "slots/ledger/log_disk.h"
 #include "slots/ledger/view.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "slots/varint.h"
+#include "slots/base/varint.h"
 
 namespace slotmesh::node {
 

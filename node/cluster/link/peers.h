@@ -6,8 +6,8 @@
 #include <string>
 
 #include "node/cluster/link/control_link.h"
+#include "slots/base/strings.h"
 #include "slots/slot_map.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "slots/ledger/wire.h"
+#include "slots/encoding.h"
 
 namespace slotmesh::node {
 namespace {
@@ -11,11 +11,11 @@ namespace {
 constexpr uint8_t kConfigChangeVersion = 1;
 constexpr size_t kRecordOverheadBytes = 24;  // The kind, the time and three lengths.
 
-void WriteKey(ledger::Writer& writer, const ConfigKey& key) {
+void WriteKey(slots::Writer& writer, const ConfigKey& key) {
   writer(static_cast<uint8_t>(key.kind), key.name);
 }
 
-ConfigKey ReadKey(ledger::Reader& reader) {
+ConfigKey ReadKey(slots::Reader& reader) {
   uint8_t kind = 0;
   reader(kind);
   return {static_cast<ConfigKind>(kind), std::string(reader.GetBlob(kSharedConfigBytesMax))};
@@ -24,7 +24,7 @@ ConfigKey ReadKey(ledger::Reader& reader) {
 }  // namespace
 
 std::string Encode(const ConfigChange& change) {
-  ledger::Writer writer;
+  slots::Writer writer;
   writer(kConfigChangeVersion, change.parent, change.salt);
   writer.PutVarint(change.erased.size());
   for (const ConfigKey& key : change.erased) WriteKey(writer, key);
@@ -37,7 +37,7 @@ std::string Encode(const ConfigChange& change) {
 }
 
 absl::StatusOr<ConfigChange> DecodeConfigChange(std::string_view bytes) {
-  ledger::Reader reader(bytes);
+  slots::Reader reader(bytes);
   uint8_t version = 0;
   ConfigChange change;
   reader(version, change.parent, change.salt);

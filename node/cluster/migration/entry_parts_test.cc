@@ -14,8 +14,8 @@
 #include "node/keyspace/entry_codec.h"
 #include "node/keyspace/testing/sliced_reclaimer.h"
 #include "node/types/stream.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

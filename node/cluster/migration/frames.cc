@@ -1,7 +1,7 @@
 #include "node/cluster/migration/frames.h"
 
 #include "node/cluster/link/little_endian.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,9 +7,9 @@
 #include "node/cluster/migration/frames.h"
 #include "node/cluster/migration/move_outcome.h"
 #include "node/resp/errors.h"
-#include "node/stats/time_units.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

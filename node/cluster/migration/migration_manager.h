@@ -38,8 +38,8 @@
 #include "node/journal/journal.h"
 #include "node/keyspace/observer.h"
 #include "node/snapshot/snapshots.h"
-#include "node/stats/log.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/log.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

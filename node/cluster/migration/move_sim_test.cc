@@ -4,8 +4,8 @@
 
 #include "gtest/gtest.h"
 #include "node/cluster/migration/testing/move_writers.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -13,7 +13,7 @@
 
 #include "node/cluster/link/little_endian.h"
 #include "node/codec/crc64.h"
-#include "slots/varint.h"
+#include "slots/base/varint.h"
 
 namespace slotmesh::node {
 namespace {

@@ -5,8 +5,8 @@
 #include "gtest/gtest.h"
 #include "node/cluster/migration/testing/move_world.h"
 #include "node/resp/errors.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

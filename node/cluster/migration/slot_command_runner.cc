@@ -9,8 +9,8 @@
 #include "node/cluster/migration/staged_command.h"
 #include "node/engine/flush.h"
 #include "node/resp/numbers.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

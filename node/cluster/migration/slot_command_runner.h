@@ -17,7 +17,7 @@
 #include "node/cluster/migration/staged_moves.h"
 #include "node/engine/engine.h"
 #include "node/persist/slot_commands.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::node {

@@ -12,8 +12,8 @@
 #include "node/commands/generic/generic.h"
 #include "node/commands/strings/strings.h"
 #include "node/commands/testing/test_engine.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,10 +7,10 @@
 #include "node/cluster/migration/staging.h"
 #include "node/engine/server_observer.h"
 #include "node/keyspace/entry_codec.h"
-#include "node/stats/time_units.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 #include "slots/key_spec.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -32,7 +32,7 @@
 #include "node/engine/engine.h"
 #include "node/journal/journal.h"
 #include "node/snapshot/snapshots.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

@@ -11,7 +11,7 @@
 #include "node/cluster/migration/records.h"
 #include "node/cluster/migration/testing/fake_move_driver.h"
 #include "node/cluster/migration/testing/planned_move.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -6,7 +6,7 @@
 #include "node/cluster/link/decision_status.h"
 #include "node/cluster/serving/slot_release.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

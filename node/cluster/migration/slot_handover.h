@@ -22,7 +22,7 @@
 #include "absl/time/time.h"
 #include "node/cluster/migration/frames.h"
 #include "node/cluster/serving/cluster_state.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "node/engine/memory_limit.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

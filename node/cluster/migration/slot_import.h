@@ -33,7 +33,7 @@
 #include "node/cluster/migration/target.h"
 #include "node/cluster/serving/cluster_state.h"
 #include "node/engine/engine.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

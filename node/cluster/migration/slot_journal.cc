@@ -10,8 +10,8 @@
 #include "node/cluster/migration/records.h"
 #include "node/engine/flush.h"
 #include "node/keyspace/entry_codec.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "node/data/size_class.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

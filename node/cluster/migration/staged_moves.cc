@@ -5,7 +5,7 @@
 #include "absl/status/statusor.h"
 #include "node/cluster/migration/slot_journal.h"
 #include "node/persist/whole_databases.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

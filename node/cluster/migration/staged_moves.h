@@ -25,7 +25,7 @@
 #include "node/cluster/migration/staging.h"
 #include "node/engine/engine.h"
 #include "node/engine/server_observer.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"
 #include "slots/slot_set.h"

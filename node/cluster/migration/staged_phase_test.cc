@@ -15,8 +15,8 @@
 #include "node/cluster/migration/staged_moves.h"
 #include "node/cluster/migration/testing/move_world.h"
 #include "node/codec/dump.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

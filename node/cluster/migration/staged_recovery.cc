@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "node/cluster/migration/move_outcome.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -14,7 +14,7 @@
 #include "node/cluster/migration/staged_moves.h"
 #include "node/cluster/serving/cluster_state.h"
 #include "node/engine/engine.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 #include "slots/ids.h"
 #include "slots/slot_map.h"
 #include "slots/slot_set.h"

@@ -10,9 +10,9 @@
 #include "node/keyspace/entry_codec.h"
 #include "node/types/load_value.h"
 #include "node/types/module_values.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 #include "slots/key_spec.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -9,7 +9,7 @@
 #include "node/cluster/migration/records.h"
 #include "node/codec/rdb_reader.h"
 #include "node/types/load_value.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 namespace {
 

@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "node/cluster/migration/source.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

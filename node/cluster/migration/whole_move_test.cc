@@ -10,8 +10,8 @@
 #include "node/cluster/migration/testing/move_world.h"
 #include "node/cluster/migration/testing/move_writers.h"
 #include "node/engine/flush.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

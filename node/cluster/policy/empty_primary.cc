@@ -5,8 +5,8 @@
 
 #include "node/cluster/link/peers.h"
 #include "node/cluster/link/promotion.h"
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

@@ -3,8 +3,8 @@
 #include <utility>
 #include <variant>
 
+#include "slots/base/strings.h"
 #include "slots/database_text.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

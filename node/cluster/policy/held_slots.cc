@@ -1,6 +1,6 @@
 #include "node/cluster/policy/held_slots.h"
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

@@ -6,7 +6,7 @@
 
 #include "node/cluster/link/peers.h"
 #include "node/cluster/link/promotion.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

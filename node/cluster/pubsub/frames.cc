@@ -3,7 +3,7 @@
 #include "node/cluster/link/little_endian.h"
 #include "node/cluster/link/pubsub_tag.h"
 #include "node/cluster/pubsub/interest.h"
-#include "slots/varint.h"
+#include "slots/base/varint.h"
 
 namespace slotmesh::node {
 namespace {

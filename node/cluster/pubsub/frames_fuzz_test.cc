@@ -6,7 +6,7 @@
 
 #include "node/cluster/pubsub/frames.h"
 #include "node/cluster/pubsub/peer_frames.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view input(reinterpret_cast<const char*>(data), size);

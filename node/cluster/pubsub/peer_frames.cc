@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "node/cluster/link/pubsub_tag.h"
-#include "slots/varint.h"
+#include "slots/base/varint.h"
 
 namespace slotmesh::node {
 namespace {

@@ -21,8 +21,8 @@
 
 #include "absl/functional/function_ref.h"
 #include "gossip/bus/transport.h"
+#include "slots/base/posted_tasks.h"
 #include "slots/ids.h"
-#include "slots/posted_tasks.h"
 
 namespace slotmesh::node {
 

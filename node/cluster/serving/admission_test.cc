@@ -13,8 +13,8 @@
 #include "node/dispatch/module_call.h"
 #include "node/engine/command_context.h"
 #include "node/engine/script_run.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,9 +7,9 @@
 #include "node/cluster/serving/request_needs.h"
 #include "node/engine/command_context.h"
 #include "node/resp/errors.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 #include "slots/redirect.h"
-#include "slots/strings.h"
 #include "slots/whole_slots.h"
 
 namespace slotmesh::node {

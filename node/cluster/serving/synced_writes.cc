@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "slots/base/strings.h"
 #include "slots/ledger/required_modules.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

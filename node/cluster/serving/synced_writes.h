@@ -11,8 +11,8 @@
 #include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/serving/in_sync.h"
 #include "node/replication/replica_watcher.h"
-#include "node/stats/log.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/log.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

@@ -6,8 +6,8 @@
 
 #include "node/cluster/link/peers.h"
 #include "node/resp/numbers.h"
+#include "slots/base/strings.h"
 #include "slots/slot_map.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

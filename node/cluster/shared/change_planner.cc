@@ -14,7 +14,7 @@
 #include "node/cluster/shared/lockout.h"
 #include "node/cluster/shared/secret_steps.h"
 #include "node/cluster/shared/user_record.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

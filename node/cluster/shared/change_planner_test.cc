@@ -15,7 +15,7 @@
 #include "node/commands/server/server.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/replication/replication.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -6,7 +6,7 @@
 #include "absl/strings/escaping.h"
 #include "node/cluster/shared/user_record.h"
 #include "node/engine/access_control.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

@@ -18,7 +18,7 @@
 #include "node/cluster/link/shared_config.h"
 #include "node/config/config_store.h"
 #include "node/engine/engine.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

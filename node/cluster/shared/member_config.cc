@@ -6,8 +6,8 @@
 #include "absl/strings/str_join.h"
 #include "node/cluster/link/decision_status.h"
 #include "node/cluster/link/rotated_secret.h"
+#include "slots/base/strings.h"
 #include "slots/ledger/required_modules.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -9,7 +9,7 @@
 #include "node/engine/all_nodes.h"
 #include "node/engine/request_place.h"
 #include "node/engine/too_few_copies.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -13,7 +13,7 @@
 #include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/single/catalog.h"
 #include "node/dispatch/request_checks.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::node {

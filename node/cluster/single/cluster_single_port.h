@@ -15,7 +15,7 @@
 #include "node/cluster/single/relay_host.h"
 #include "node/cluster/single/sentinel_events.h"
 #include "node/engine/single_port.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

@@ -1,6 +1,6 @@
 #include "node/cluster/single/creator.h"
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

@@ -14,7 +14,7 @@
 #include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/single/placement.h"
 #include "node/engine/engine.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

@@ -12,9 +12,9 @@
 #include "node/codec/crc64.h"
 #include "node/codec/rdb_format.h"
 #include "node/codec/rdb_writer.h"
-#include "node/stats/time_units.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 #include "slots/redirect.h"
-#include "slots/strings.h"
 #include "slots/tenant_libraries.h"
 
 namespace slotmesh::node {

@@ -2,7 +2,7 @@
 
 #include "node/cluster/link/little_endian.h"
 #include "node/resp/request_text.h"
-#include "slots/varint.h"
+#include "slots/base/varint.h"
 
 namespace slotmesh::node {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "node/cluster/single/frames.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   namespace node = slotmesh::node;

@@ -20,8 +20,8 @@
 #include "node/cluster/single/frames.h"
 #include "node/engine/peer_connection.h"
 #include "node/resp/parser.h"
-#include "node/stats/clock.h"
-#include "node/stats/log.h"
+#include "slots/base/clock.h"
+#include "slots/base/log.h"
 #include "slots/ids.h"
 
 namespace slotmesh::node {

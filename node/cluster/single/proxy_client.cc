@@ -9,7 +9,7 @@
 #include "node/engine/access_control.h"
 #include "node/engine/client_limit.h"
 #include "node/engine/forget_client.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

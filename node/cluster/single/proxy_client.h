@@ -24,7 +24,7 @@
 #include "node/cluster/single/frames.h"
 #include "node/cluster/single/reply_window.h"
 #include "node/dispatch/dispatcher.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

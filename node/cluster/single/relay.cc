@@ -9,9 +9,9 @@
 #include "node/engine/access_control.h"
 #include "node/engine/client_limit.h"
 #include "node/engine/request_place.h"
-#include "node/stats/time_units.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 #include "slots/redirect.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

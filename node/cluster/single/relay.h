@@ -19,7 +19,7 @@
 #include "node/cluster/single/owner_link.h"
 #include "node/cluster/single/relayed_client.h"
 #include "node/dispatch/dispatcher.h"
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 

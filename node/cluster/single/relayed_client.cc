@@ -6,7 +6,7 @@
 
 #include "node/engine/client_limit.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

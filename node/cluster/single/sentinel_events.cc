@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "node/commands/sentinel/sentinel.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "absl/types/span.h"
 #include "node/registry/command_spec.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

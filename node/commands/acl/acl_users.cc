@@ -9,7 +9,7 @@
 #include "node/engine/access_control.h"
 #include "node/engine/ignored_password.h"
 #include "node/engine/shared_changes.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "node/commands/arrays/arrays_handlers.h"
 #include "node/commands/common/lookup.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

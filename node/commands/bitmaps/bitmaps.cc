@@ -10,7 +10,7 @@
 #include "node/data/bits.h"
 #include "node/data/size_class.h"
 #include "node/resp/string_buffer.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -8,7 +8,7 @@
 #include "node/commands/bitmaps/bitmaps_handlers.h"
 #include "node/commands/common/lookup.h"
 #include "node/data/bits.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

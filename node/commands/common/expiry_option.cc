@@ -2,8 +2,8 @@
 
 #include "node/commands/common/lookup.h"
 #include "node/resp/errors.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

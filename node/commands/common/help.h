@@ -6,7 +6,7 @@
 
 #include "absl/types/span.h"
 #include "node/resp/reply.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

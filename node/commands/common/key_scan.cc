@@ -1,7 +1,7 @@
 #include "node/commands/common/key_scan.h"
 
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

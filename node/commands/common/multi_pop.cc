@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

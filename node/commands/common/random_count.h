@@ -10,7 +10,7 @@
 #include <string_view>
 
 #include "node/commands/common/lookup.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

@@ -8,7 +8,7 @@
 #include "node/resp/glob.h"
 #include "node/types/module_values.h"
 #include "node/types/value_type.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

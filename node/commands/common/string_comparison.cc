@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "node/data/hash.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -6,8 +6,8 @@
 #include "node/commands/connection/client_line.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

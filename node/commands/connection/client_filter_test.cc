@@ -8,7 +8,7 @@
 #include "node/acl/testing/fake_commands.h"
 #include "node/acl/user.h"
 #include "node/commands/connection/client_line.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

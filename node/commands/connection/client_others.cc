@@ -20,7 +20,7 @@
 #include "node/engine/single_port.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -5,7 +5,7 @@
 #include "node/engine/expiry_role.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

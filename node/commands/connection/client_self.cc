@@ -3,7 +3,7 @@
 #include "node/commands/connection/client_handlers.h"
 #include "node/commands/connection/connection.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "absl/types/span.h"
 #include "node/registry/command_spec.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::node {

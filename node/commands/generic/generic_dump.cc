@@ -12,7 +12,7 @@
 #include "node/commands/generic/generic_handlers.h"
 #include "node/keyspace/access_clock.h"
 #include "node/keyspace/entry_codec.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

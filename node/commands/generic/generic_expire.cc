@@ -6,7 +6,7 @@
 #include "node/commands/common/expiry_option.h"
 #include "node/commands/common/lookup.h"
 #include "node/commands/generic/generic_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -11,7 +11,7 @@
 #include "node/engine/memory_limit.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/types/module_values.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "node/commands/geo/geo_handlers.h"
 #include "node/commands/zsets/zsets_common.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -11,7 +11,7 @@
 #include "node/commands/strings/strings.h"
 #include "node/commands/testing/reply_text.h"
 #include "node/commands/testing/test_engine.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

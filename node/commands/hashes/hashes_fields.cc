@@ -11,7 +11,7 @@
 #include "node/commands/hashes/hash_change.h"
 #include "node/commands/hashes/hash_words.h"
 #include "node/commands/hashes/hashes_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

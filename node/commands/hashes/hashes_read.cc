@@ -10,7 +10,7 @@
 #include "node/commands/common/scan_request.h"
 #include "node/commands/hashes/hash_change.h"
 #include "node/commands/hashes/hashes_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -10,7 +10,7 @@
 #include "node/commands/common/lookup.h"
 #include "node/commands/hyperloglog/hyperloglog_handlers.h"
 #include "node/data/hyperloglog.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

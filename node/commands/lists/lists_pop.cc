@@ -8,7 +8,7 @@
 #include "node/commands/common/lookup.h"
 #include "node/commands/common/multi_pop.h"
 #include "node/commands/lists/lists_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -1,7 +1,7 @@
 // LPUSH, RPUSH, LPUSHX, RPUSHX, and what list commands share.
 #include "node/commands/common/lookup.h"
 #include "node/commands/lists/lists_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "absl/container/flat_hash_set.h"
 #include "node/commands/common/lookup.h"
+#include "slots/base/strings.h"
 #include "slots/movable_keys.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

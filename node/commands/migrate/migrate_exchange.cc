@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "node/resp/request_text.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "node/data/size_class.h"
 #include "node/keyspace/entry_codec.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

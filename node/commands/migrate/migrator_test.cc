@@ -12,7 +12,7 @@
 #include "node/commands/testing/test_engine.h"
 #include "node/commands/transactions/transactions.h"
 #include "node/journal/testing/memory_sink.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

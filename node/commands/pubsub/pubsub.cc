@@ -7,7 +7,7 @@
 #include "node/commands/pubsub/pubsub_handlers.h"
 #include "node/resp/errors.h"
 #include "node/resp/glob.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -12,7 +12,7 @@
 #include "node/engine/command_context.h"
 #include "node/engine/reply_from_all.h"
 #include "node/engine/single_port.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

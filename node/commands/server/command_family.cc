@@ -12,8 +12,8 @@
 #include "node/registry/command_info_docs.h"
 #include "node/resp/errors.h"
 #include "node/resp/glob.h"
+#include "slots/base/strings.h"
 #include "slots/key_spec.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -8,8 +8,8 @@
 #include "node/engine/bus_faults.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "slots/base/strings.h"
 #include "slots/ids.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -1,6 +1,6 @@
 #include "node/commands/server/debug_protocol.h"
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -3,7 +3,7 @@
 #include <openssl/sha.h>
 
 #include "absl/strings/escaping.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

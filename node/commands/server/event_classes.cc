@@ -4,7 +4,7 @@
 
 #include "node/engine/all_nodes.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

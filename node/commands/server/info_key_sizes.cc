@@ -15,7 +15,7 @@
 #include "node/types/list.h"
 #include "node/types/set.h"
 #include "node/types/zset.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -11,8 +11,8 @@
 #include "node/keyspace/access_clock.h"
 #include "node/stats/memory.h"
 #include "node/stats/process.h"
-#include "node/stats/time_units.h"
 #include "node/tls/certificates.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

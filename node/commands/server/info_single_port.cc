@@ -10,7 +10,7 @@
 #include "node/commands/server/info_sections.h"
 #include "node/engine/reply_from_all.h"
 #include "node/engine/single_port.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "node/commands/server/info_sections.h"
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

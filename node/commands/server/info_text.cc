@@ -4,7 +4,7 @@
 #include <iterator>
 #include <limits>
 
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 

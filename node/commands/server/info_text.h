@@ -17,7 +17,7 @@
 
 #include "node/resp/numbers.h"
 #include "node/resp/output_buffer.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

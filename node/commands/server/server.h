@@ -27,9 +27,9 @@
 #include "node/snapshot/buffer_account.h"
 #include "node/stats/hot_keys.h"
 #include "node/stats/latency_monitor.h"
-#include "node/stats/log.h"
 #include "node/stats/memory_sampler.h"
 #include "node/stats/slow_log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

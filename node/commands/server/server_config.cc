@@ -11,7 +11,7 @@
 #include "node/engine/reply_from_all.h"
 #include "node/engine/shared_changes.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

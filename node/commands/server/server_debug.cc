@@ -23,11 +23,11 @@
 #include "node/resp/glob.h"
 #include "node/resp/numbers.h"
 #include "node/stats/memory.h"
-#include "node/stats/time_units.h"
 #include "node/types/list.h"
 #include "node/types/list_node.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -9,8 +9,8 @@
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "node/stats/hot_keys.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

@@ -10,7 +10,7 @@
 #include "node/engine/server_observer.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

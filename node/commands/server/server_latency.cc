@@ -7,7 +7,7 @@
 #include "node/commands/common/help.h"
 #include "node/commands/server/server_handlers.h"
 #include "node/stats/latency_monitor.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -7,7 +7,7 @@
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "node/stats/slow_log.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

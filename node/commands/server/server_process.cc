@@ -10,8 +10,8 @@
 #include "node/engine/script_run.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 

@@ -4,7 +4,7 @@
 #include "node/dispatch/script_errors.h"
 #include "node/engine/script_run.h"
 #include "node/resp/errors.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

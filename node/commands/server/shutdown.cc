@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "node/engine/expiry_role.h"
-#include "node/stats/time_units.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {

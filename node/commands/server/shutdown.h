@@ -22,7 +22,7 @@
 #include "node/commands/server/persistence.h"
 #include "node/commands/server/replication_view.h"
 #include "node/engine/engine.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 
 namespace slotmesh::node {
 

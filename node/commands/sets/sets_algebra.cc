@@ -12,7 +12,7 @@
 #include "node/commands/common/lookup.h"
 #include "node/commands/sets/sets_handlers.h"
 #include "node/types/set.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

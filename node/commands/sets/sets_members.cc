@@ -8,7 +8,7 @@
 #include "node/commands/common/scan_request.h"
 #include "node/commands/sets/sets_handlers.h"
 #include "node/types/set.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -8,8 +8,8 @@
 #include "node/commands/sort/sort_pattern.h"
 #include "node/engine/access_control.h"
 #include "node/types/list.h"
+#include "slots/base/strings.h"
 #include "slots/movable_keys.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -3,8 +3,8 @@
 #include "node/commands/common/lookup.h"
 #include "node/commands/hashes/hash_change.h"
 #include "node/types/hash.h"
+#include "slots/base/strings.h"
 #include "slots/hash_slot.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 

@@ -8,7 +8,7 @@
 #include "absl/container/inlined_vector.h"
 #include "node/commands/common/lookup.h"
 #include "node/commands/streams/streams_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

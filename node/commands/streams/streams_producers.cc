@@ -1,7 +1,7 @@
 // XCFGSET and XIDMPRECORD: idempotent producers, apart from their XADD.
 #include "node/commands/common/lookup.h"
 #include "node/commands/streams/streams_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -1,7 +1,7 @@
 // XLEN, XRANGE and XREVRANGE.
 #include "node/commands/common/lookup.h"
 #include "node/commands/streams/streams_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -1,7 +1,7 @@
 // What stream commands share: ids, entries in replies, errors, effects on groups.
 #include "node/commands/common/lookup.h"
 #include "node/commands/streams/streams_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

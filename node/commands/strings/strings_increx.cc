@@ -10,7 +10,7 @@
 #include "node/commands/common/expiry_option.h"
 #include "node/commands/common/lookup.h"
 #include "node/commands/strings/strings_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -9,7 +9,7 @@
 #include "node/commands/common/lookup.h"
 #include "node/commands/strings/strings_handlers.h"
 #include "node/data/lcs_table.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

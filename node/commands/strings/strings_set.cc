@@ -10,7 +10,7 @@
 #include "node/commands/common/string_comparison.h"
 #include "node/commands/strings/string_reply.h"
 #include "node/commands/strings/strings_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -10,7 +10,7 @@
 #include "node/registry/argument_notation.h"
 #include "node/registry/command_info.h"
 #include "node/registry/registry.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

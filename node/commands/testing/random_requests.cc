@@ -2,8 +2,8 @@
 
 #include <iterator>
 
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

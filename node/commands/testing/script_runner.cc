@@ -12,7 +12,7 @@
 #include "node/commands/testing/reply_text.h"
 #include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

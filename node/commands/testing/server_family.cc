@@ -9,7 +9,7 @@
 #include "node/commands/server/server.h"
 #include "node/commands/transactions/transactions.h"
 #include "node/engine/access_control.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

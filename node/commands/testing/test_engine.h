@@ -32,7 +32,7 @@
 #include "node/engine/memory_limit.h"
 #include "node/journal/testing/memory_sink.h"
 #include "node/registry/command_spec.h"
-#include "node/stats/clock.h"
+#include "slots/base/clock.h"
 
 namespace slotmesh::node {
 

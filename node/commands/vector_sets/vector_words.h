@@ -11,7 +11,7 @@
 
 #include "node/commands/common/lookup.h"
 #include "node/types/vector_set.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

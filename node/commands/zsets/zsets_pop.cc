@@ -7,7 +7,7 @@
 #include "node/commands/common/multi_pop.h"
 #include "node/commands/zsets/zsets_common.h"
 #include "node/commands/zsets/zsets_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

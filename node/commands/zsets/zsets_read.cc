@@ -11,7 +11,7 @@
 #include "node/commands/common/scan_request.h"
 #include "node/commands/zsets/zsets_common.h"
 #include "node/commands/zsets/zsets_handlers.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

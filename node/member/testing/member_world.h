@@ -24,7 +24,7 @@
 #include "node/member/member_role.h"
 #include "node/member/own_health.h"
 #include "node/replication/testing/world.h"
-#include "node/stats/log.h"
+#include "slots/base/log.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::node {

@@ -17,8 +17,8 @@
 #include "node/persist/arriving_copy.h"
 #include "node/persist/rdb_load.h"
 #include "node/persist/testing/load_rdb.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

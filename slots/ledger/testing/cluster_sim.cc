@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 #include "slots/ledger/ledger_driver.h"
 #include "slots/ledger/ledger_messages.h"
 #include "slots/ledger/voter_policy.h"

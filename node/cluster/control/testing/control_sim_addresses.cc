@@ -2,8 +2,8 @@
 #include <utility>
 
 #include "node/cluster/control/testing/control_sim.h"
-#include "slots/host_port.h"
-#include "slots/strings.h"
+#include "slots/base/host_port.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "node/cluster/control/testing/control_sim.h"
+#include "slots/base/strings.h"
+#include "slots/encoding.h"
 #include "slots/ledger/map_codec.h"
-#include "slots/ledger/wire.h"
-#include "slots/strings.h"
 
 namespace slotmesh::node {
 
@@ -59,7 +59,7 @@ void ControlSim::CheckDecided(int host) {
   const bool all = options_.shard_size == 0;
   if (all) process.node->CheckInvariants();
   const uint64_t hash =
-      all ? ledger::Checksum(ledger::EncodeView(view)) : process.node->map().digest();
+      all ? slots::Checksum(ledger::EncodeView(view)) : process.node->map().digest();
   scheduler_.Trace(static_cast<uint64_t>(host), sequence, hash);
   const auto [known, fresh] =
       decided_.emplace(std::make_tuple(log, view.map.version.generation, sequence), hash);

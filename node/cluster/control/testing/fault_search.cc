@@ -7,7 +7,7 @@
 #include <set>
 
 #include "node/cluster/control/testing/synced_sim.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

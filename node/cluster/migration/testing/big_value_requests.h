@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "node/types/unix_millis.h"
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 

@@ -16,8 +16,8 @@
 #include "node/commands/testing/server_family.h"
 #include "node/commands/zsets/zsets.h"
 #include "node/keyspace/entry_codec.h"
-#include "slots/check.h"
-#include "slots/strings.h"
+#include "slots/base/check.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {

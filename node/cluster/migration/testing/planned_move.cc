@@ -3,7 +3,7 @@
 #include "node/cluster/migration/move_reporter.h"
 #include "node/cluster/migration/records.h"
 #include "node/codec/dump.h"
-#include "slots/check.h"
+#include "slots/base/check.h"
 #include "slots/hash_slot.h"
 
 namespace slotmesh::node {

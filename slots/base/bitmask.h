@@ -3,8 +3,8 @@
 // An enum gets them by a declaration in its own namespace, which needs no definition:
 //
 //   std::true_type IsBitmask(Flag);
-#ifndef SLOTMESH_SLOTS_BITMASK_H_
-#define SLOTMESH_SLOTS_BITMASK_H_
+#ifndef SLOTMESH_SLOTS_BASE_BITMASK_H_
+#define SLOTMESH_SLOTS_BASE_BITMASK_H_
 
 #include <concepts>
 #include <type_traits>
@@ -35,4 +35,4 @@ constexpr bool Has(Enum set, Enum any_of) {
 
 }  // namespace slotmesh
 
-#endif  // SLOTMESH_SLOTS_BITMASK_H_
+#endif  // SLOTMESH_SLOTS_BASE_BITMASK_H_

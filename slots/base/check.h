@@ -1,7 +1,7 @@
 // CHECK macros for programmer errors, on in release builds too (style rule 20 in CONTRIBUTING.md).
 // Bytes from outside never reach one.
-#ifndef SLOTMESH_SLOTS_CHECK_H_
-#define SLOTMESH_SLOTS_CHECK_H_
+#ifndef SLOTMESH_SLOTS_BASE_CHECK_H_
+#define SLOTMESH_SLOTS_BASE_CHECK_H_
 
 namespace slotmesh {
 
@@ -21,4 +21,4 @@ namespace slotmesh {
 #define CHECK_GT(a, b) CHECK((a) > (b))
 #define CHECK_GE(a, b) CHECK((a) >= (b))
 
-#endif  // SLOTMESH_SLOTS_CHECK_H_
+#endif  // SLOTMESH_SLOTS_BASE_CHECK_H_

@@ -3,12 +3,12 @@
 //
 // SystemClock (system_clock.h) is the only place that asks the machine; tests and simulations bring
 // their own. Thread safety: SystemClock may be used from any thread.
-#ifndef SLOTMESH_NODE_STATS_CLOCK_H_
-#define SLOTMESH_NODE_STATS_CLOCK_H_
+#ifndef SLOTMESH_SLOTS_BASE_CLOCK_H_
+#define SLOTMESH_SLOTS_BASE_CLOCK_H_
 
 #include <cstdint>
 
-namespace slotmesh::node {
+namespace slotmesh {
 
 class Clock {
  public:
@@ -21,6 +21,6 @@ class Clock {
   virtual double ticks_per_micro() const = 0;
 };
 
-}  // namespace slotmesh::node
+}  // namespace slotmesh
 
-#endif  // SLOTMESH_NODE_STATS_CLOCK_H_
+#endif  // SLOTMESH_SLOTS_BASE_CLOCK_H_

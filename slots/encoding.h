@@ -1,4 +1,4 @@
-// The ledger's byte encoding: how numbers, ids, texts, slots and lists are written, once for
+// The compact byte encoding: how numbers, ids, texts, slots and lists are written, once for
 // writing and once for reading. A type says what it consists of in one function,
 //
 //   template <typename Archive> void Fields(Archive& a, Thing& thing) { a(thing.id, thing.epoch); }
@@ -11,8 +11,8 @@
 // Both are thread-compatible. A Reader borrows its input; reading past what is allowed leaves it
 // failed for good (later reads give zeros), so that a caller asks once, at the end. Memory that
 // reading takes is bounded by the input's size times a constant.
-#ifndef SLOTMESH_SLOTS_LEDGER_WIRE_H_
-#define SLOTMESH_SLOTS_LEDGER_WIRE_H_
+#ifndef SLOTMESH_SLOTS_ENCODING_H_
+#define SLOTMESH_SLOTS_ENCODING_H_
 
 #include <cstdint>
 #include <optional>
@@ -26,7 +26,7 @@
 #include "slots/ids.h"
 #include "slots/slot_set.h"
 
-namespace slotmesh::ledger {
+namespace slotmesh::slots {
 
 inline constexpr size_t kWireStringMax = 1024;
 inline constexpr size_t kWireListMax = 65536;
@@ -61,9 +61,9 @@ class Writer {
   void Put(uint64_t value) { PutVarint(value); }
   void Put(absl::Time value) { PutFixed64(static_cast<uint64_t>(absl::ToUnixMicros(value))); }
   void Put(const std::string& value) { PutBlob(value); }
-  void Put(const slots::SlotSet& value);
+  void Put(const SlotSet& value);
   template <typename Tag>
-  void Put(const slots::Id160<Tag>& value) {
+  void Put(const Id160<Tag>& value) {
     out_.append(value.bytes());
   }
   template <typename T>
@@ -124,11 +124,11 @@ class Reader {
   void Get(uint64_t& value) { value = GetVarint(); }
   void Get(absl::Time& value) { value = absl::FromUnixMicros(static_cast<int64_t>(GetFixed64())); }
   void Get(std::string& value) { value = std::string(GetBlob(kWireStringMax)); }
-  void Get(slots::SlotSet& value);
+  void Get(SlotSet& value);
   template <typename Tag>
-  void Get(slots::Id160<Tag>& value) {
+  void Get(Id160<Tag>& value) {
     const std::string_view bytes = GetRaw(20);
-    if (bytes.size() == 20) value = slots::Id160<Tag>::FromBytes(bytes);
+    if (bytes.size() == 20) value = Id160<Tag>::FromBytes(bytes);
   }
   template <typename T>
   void Get(std::vector<T>& list) {
@@ -154,6 +154,6 @@ class Reader {
   std::string why_;
 };
 
-}  // namespace slotmesh::ledger
+}  // namespace slotmesh::slots
 
-#endif  // SLOTMESH_SLOTS_LEDGER_WIRE_H_
+#endif  // SLOTMESH_SLOTS_ENCODING_H_

@@ -1,12 +1,12 @@
-#include "slots/ledger/wire.h"
+#include "slots/encoding.h"
 
 #include "absl/strings/str_cat.h"
-#include "slots/varint.h"
+#include "slots/base/varint.h"
 
 #define XXH_STATIC_LINKING_ONLY
 #include <xxhash.h>
 
-namespace slotmesh::ledger {
+namespace slotmesh::slots {
 
 uint64_t Checksum(std::string_view bytes) { return XXH3_64bits(bytes.data(), bytes.size()); }
 
@@ -29,11 +29,11 @@ void Writer::PutChecksum(size_t from) {
   PutFixed32(static_cast<uint32_t>(Checksum(std::string_view(out_).substr(from))));
 }
 
-void Writer::Put(const slots::SlotSet& value) {
-  const std::vector<slots::SlotRange> ranges = value.Ranges();
+void Writer::Put(const SlotSet& value) {
+  const std::vector<SlotRange> ranges = value.Ranges();
   PutVarint(ranges.size());
   int next = 0;
-  for (const slots::SlotRange& range : ranges) {
+  for (const SlotRange& range : ranges) {
     PutVarint(range.first - next);
     PutVarint(range.size() - 1);
     next = range.last + 1;
@@ -102,7 +102,7 @@ void Reader::Get(bool& value) {
   if (!byte.empty() && !value && byte[0] != 0) Fail("a truth value is neither 0 nor 1");
 }
 
-void Reader::Get(slots::SlotSet& value) {
+void Reader::Get(SlotSet& value) {
   value.Clear();
   const uint64_t count = GetVarint();
   uint64_t next = 0;
@@ -110,14 +110,13 @@ void Reader::Get(slots::SlotSet& value) {
     const uint64_t gap = GetVarint();
     const uint64_t more = GetVarint();
     if (!ok()) return;
-    if (gap >= slots::kAllSlotCount || more >= slots::kAllSlotCount ||
-        next + gap + more >= slots::kAllSlotCount || (i > 0 && gap == 0)) {
+    if (gap >= kAllSlotCount || more >= kAllSlotCount || next + gap + more >= kAllSlotCount ||
+        (i > 0 && gap == 0)) {
       return Fail("a range of slots is malformed");
     }
-    value.AddRange(static_cast<slots::Slot>(next + gap),
-                   static_cast<slots::Slot>(next + gap + more));
+    value.AddRange(static_cast<Slot>(next + gap), static_cast<Slot>(next + gap + more));
     next += gap + more + 1;
   }
 }
 
-}  // namespace slotmesh::ledger
+}  // namespace slotmesh::slots

@@ -1,10 +1,10 @@
 // The machine's clocks.
-#ifndef SLOTMESH_NODE_STATS_SYSTEM_CLOCK_H_
-#define SLOTMESH_NODE_STATS_SYSTEM_CLOCK_H_
+#ifndef SLOTMESH_SLOTS_BASE_SYSTEM_CLOCK_H_
+#define SLOTMESH_SLOTS_BASE_SYSTEM_CLOCK_H_
 
-#include "node/stats/clock.h"
+#include "slots/base/clock.h"
 
-namespace slotmesh::node {
+namespace slotmesh {
 
 // Thread-safe. Construction calibrates the tick counter against the monotonic clock (about 5 ms).
 class SystemClock : public Clock {
@@ -20,6 +20,6 @@ class SystemClock : public Clock {
   double ticks_per_micro_ = 1;
 };
 
-}  // namespace slotmesh::node
+}  // namespace slotmesh
 
-#endif  // SLOTMESH_NODE_STATS_SYSTEM_CLOCK_H_
+#endif  // SLOTMESH_SLOTS_BASE_SYSTEM_CLOCK_H_

@@ -1,12 +1,12 @@
 // Reads the small text files that options name: profiles, passwords and secrets.
-#ifndef SLOTMESH_ADMIN_VIEW_TEXT_FILE_H_
-#define SLOTMESH_ADMIN_VIEW_TEXT_FILE_H_
+#ifndef SLOTMESH_SLOTS_BASE_TEXT_FILE_H_
+#define SLOTMESH_SLOTS_BASE_TEXT_FILE_H_
 
 #include <string>
 
 #include "absl/status/statusor.h"
 
-namespace slotmesh::admin {
+namespace slotmesh {
 
 // INVALID_ARGUMENT gives the cause without the path, also if the file is too large or is UTF-16.
 absl::StatusOr<std::string> ReadSmallFile(const std::string& path, size_t kilobytes_max = 64);
@@ -14,6 +14,6 @@ absl::StatusOr<std::string> ReadSmallFile(const std::string& path, size_t kiloby
 // Returns the first line without a byte order mark and line end. Fails as ReadSmallFile() does.
 absl::StatusOr<std::string> ReadFirstLine(const std::string& path);
 
-}  // namespace slotmesh::admin
+}  // namespace slotmesh
 
-#endif  // SLOTMESH_ADMIN_VIEW_TEXT_FILE_H_
+#endif  // SLOTMESH_SLOTS_BASE_TEXT_FILE_H_

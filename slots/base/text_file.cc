@@ -1,13 +1,13 @@
-#include "admin/view/text_file.h"
+#include "slots/base/text_file.h"
 
 #include <cerrno>
 #include <cstring>
 #include <fstream>
 #include <string_view>
 
-#include "node/resp/text_lines.h"
+#include "slots/base/text_lines.h"
 
-namespace slotmesh::admin {
+namespace slotmesh {
 
 absl::StatusOr<std::string> ReadSmallFile(const std::string& path, size_t kilobytes_max) {
   const size_t bytes_max = kilobytes_max << 10;
@@ -18,7 +18,7 @@ absl::StatusOr<std::string> ReadSmallFile(const std::string& path, size_t kiloby
   text.resize(static_cast<size_t>(file.gcount()));
   if (text.size() > bytes_max)
     return absl::InvalidArgumentError("it exceeds " + std::to_string(kilobytes_max) + " kB");
-  const absl::Status encoding = node::CheckTextEncoding(text);
+  const absl::Status encoding = CheckTextEncoding(text);
   if (!encoding.ok()) return encoding;
   return text;
 }
@@ -26,10 +26,10 @@ absl::StatusOr<std::string> ReadSmallFile(const std::string& path, size_t kiloby
 absl::StatusOr<std::string> ReadFirstLine(const std::string& path) {
   const absl::StatusOr<std::string> text = ReadSmallFile(path);
   if (!text.ok()) return text.status();
-  const auto lines = node::TextLines(*text);
+  const auto lines = TextLines(*text);
   std::string_view line = lines.empty() ? "" : lines.front();
   if (line.ends_with('\r')) line.remove_suffix(1);
   return std::string(line);
 }
 
-}  // namespace slotmesh::admin
+}  // namespace slotmesh

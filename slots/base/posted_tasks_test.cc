@@ -1,4 +1,4 @@
-#include "slots/posted_tasks.h"
+#include "slots/base/posted_tasks.h"
 
 #include <gtest/gtest.h>
 

@@ -1,14 +1,14 @@
 // Where the server writes what happened: one line an event, levels as in redis.conf's loglevel.
 //
 // Thread-safe. Implemented in node/process; tests collect lines.
-#ifndef SLOTMESH_NODE_STATS_LOG_H_
-#define SLOTMESH_NODE_STATS_LOG_H_
+#ifndef SLOTMESH_SLOTS_BASE_LOG_H_
+#define SLOTMESH_SLOTS_BASE_LOG_H_
 
 #include <cstdint>
 #include <mutex>
 #include <string_view>
 
-namespace slotmesh::node {
+namespace slotmesh {
 
 class Log {
  public:
@@ -25,6 +25,6 @@ class Log {
   void Warning(std::string_view line) { Write(Severity::kWarning, line); }
 };
 
-}  // namespace slotmesh::node
+}  // namespace slotmesh
 
-#endif  // SLOTMESH_NODE_STATS_LOG_H_
+#endif  // SLOTMESH_SLOTS_BASE_LOG_H_

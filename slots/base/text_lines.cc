@@ -1,10 +1,10 @@
-#include "node/resp/text_lines.h"
+#include "slots/base/text_lines.h"
 
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
 
-namespace slotmesh::node {
+namespace slotmesh {
 namespace {
 
 bool IsComment(std::string_view line) {
@@ -64,4 +64,4 @@ absl::Status CheckTextEncoding(std::string_view text) {
   return absl::InvalidArgumentError("The file is encoded as UTF-16; save it as UTF-8");
 }
 
-}  // namespace slotmesh::node
+}  // namespace slotmesh

@@ -1,8 +1,8 @@
-#include "admin/view/plain_text.h"
+#include "slots/base/plain_text.h"
 
 #include "absl/strings/str_format.h"
 
-namespace slotmesh::admin {
+namespace slotmesh {
 namespace {
 
 // Lead bytes of UTF-8, with the bytes that may come second (RFC 3629, section 4). Those behind them
@@ -67,4 +67,4 @@ std::string ValidText(std::string_view bytes) { return EscapeBytes(bytes, /*cont
 
 std::string PrintableText(std::string_view bytes) { return EscapeBytes(bytes, /*controls=*/true); }
 
-}  // namespace slotmesh::admin
+}  // namespace slotmesh

@@ -2,8 +2,8 @@
 //
 // Our interfaces speak std::string_view throughout; this is the one place that converts. Pure
 // functions.
-#ifndef SLOTMESH_SLOTS_STRINGS_H_
-#define SLOTMESH_SLOTS_STRINGS_H_
+#ifndef SLOTMESH_SLOTS_BASE_STRINGS_H_
+#define SLOTMESH_SLOTS_BASE_STRINGS_H_
 
 #include <concepts>
 #include <string>
@@ -46,4 +46,4 @@ inline bool EqualsIgnoreCase(std::string_view a, std::string_view b) {
 
 }  // namespace slotmesh
 
-#endif  // SLOTMESH_SLOTS_STRINGS_H_
+#endif  // SLOTMESH_SLOTS_BASE_STRINGS_H_

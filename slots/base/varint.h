@@ -1,7 +1,7 @@
 // Unsigned LEB128: seven bits a byte, lowest first, and the high bit is set if more bytes follow.
 // The ledger's files and the frames between nodes use it. Pure functions.
-#ifndef SLOTMESH_SLOTS_VARINT_H_
-#define SLOTMESH_SLOTS_VARINT_H_
+#ifndef SLOTMESH_SLOTS_BASE_VARINT_H_
+#define SLOTMESH_SLOTS_BASE_VARINT_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -36,4 +36,4 @@ inline std::optional<uint64_t> TakeVarint(std::string_view* bytes) {
 
 }  // namespace slotmesh
 
-#endif  // SLOTMESH_SLOTS_VARINT_H_
+#endif  // SLOTMESH_SLOTS_BASE_VARINT_H_

@@ -1,11 +1,11 @@
 // Network addresses: their text form (RFC 3986, section 3.2.2), and the default port of the bus.
-#ifndef SLOTMESH_SLOTS_HOST_PORT_H_
-#define SLOTMESH_SLOTS_HOST_PORT_H_
+#ifndef SLOTMESH_SLOTS_BASE_HOST_PORT_H_
+#define SLOTMESH_SLOTS_BASE_HOST_PORT_H_
 
 #include <string>
 #include <string_view>
 
-#include "slots/strings.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh {
 
@@ -21,4 +21,4 @@ std::string JoinHostPort(std::string_view host, const Port& port) {
 
 }  // namespace slotmesh
 
-#endif  // SLOTMESH_SLOTS_HOST_PORT_H_
+#endif  // SLOTMESH_SLOTS_BASE_HOST_PORT_H_

@@ -1,4 +1,4 @@
-#include "node/stats/system_clock.h"
+#include "slots/base/system_clock.h"
 
 #include <sys/syscall.h>
 #include <time.h>
@@ -22,7 +22,7 @@ extern "C" int clock_gettime(clockid_t id, timespec* time) noexcept {
   return result;
 }
 
-namespace slotmesh::node {
+namespace slotmesh {
 namespace {
 
 TEST(SystemClock, Safety07TheClockOfLeasesCountsTheTimeOfASuspension) {
@@ -32,4 +32,4 @@ TEST(SystemClock, Safety07TheClockOfLeasesCountsTheTimeOfASuspension) {
 }
 
 }  // namespace
-}  // namespace slotmesh::node
+}  // namespace slotmesh

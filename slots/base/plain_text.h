@@ -2,14 +2,14 @@
 //
 // A Protobuf string must be UTF-8, and a terminal obeys control characters. A byte that is not
 // allowed becomes "\xNN", as in redis-cli. Pure functions.
-#ifndef SLOTMESH_ADMIN_VIEW_PLAIN_TEXT_H_
-#define SLOTMESH_ADMIN_VIEW_PLAIN_TEXT_H_
+#ifndef SLOTMESH_SLOTS_BASE_PLAIN_TEXT_H_
+#define SLOTMESH_SLOTS_BASE_PLAIN_TEXT_H_
 
 #include <cstddef>
 #include <string>
 #include <string_view>
 
-namespace slotmesh::admin {
+namespace slotmesh {
 
 // The number of bytes of the first UTF-8 character of `bytes`. 0 if they start with none.
 // REQUIRES: `bytes` is not empty.
@@ -21,6 +21,6 @@ std::string ValidText(std::string_view bytes);
 // As ValidText(), and also escapes the control characters except tab. The result is one line.
 std::string PrintableText(std::string_view bytes);
 
-}  // namespace slotmesh::admin
+}  // namespace slotmesh
 
-#endif  // SLOTMESH_ADMIN_VIEW_PLAIN_TEXT_H_
+#endif  // SLOTMESH_SLOTS_BASE_PLAIN_TEXT_H_

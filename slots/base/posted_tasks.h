@@ -1,6 +1,6 @@
 // Tasks that run later, and may outlive the object that has posted them.
-#ifndef SLOTMESH_SLOTS_POSTED_TASKS_H_
-#define SLOTMESH_SLOTS_POSTED_TASKS_H_
+#ifndef SLOTMESH_SLOTS_BASE_POSTED_TASKS_H_
+#define SLOTMESH_SLOTS_BASE_POSTED_TASKS_H_
 
 #include <functional>
 #include <memory>
@@ -35,4 +35,4 @@ class Lifetime {
 
 }  // namespace slotmesh
 
-#endif  // SLOTMESH_SLOTS_POSTED_TASKS_H_
+#endif  // SLOTMESH_SLOTS_BASE_POSTED_TASKS_H_

@@ -1,4 +1,4 @@
-#include "node/stats/system_clock.h"
+#include "slots/base/system_clock.h"
 
 #include <time.h>
 
@@ -8,9 +8,9 @@
 #include <x86intrin.h>
 #endif
 
-#include "node/stats/time_units.h"
+#include "slots/base/time_units.h"
 
-namespace slotmesh::node {
+namespace slotmesh {
 namespace {
 
 constexpr int64_t kCalibrationNanos = 5'000'000;
@@ -73,4 +73,4 @@ int64_t SystemClock::WallMicros() { return Nanos(CLOCK_REALTIME) / 1000; }
 int64_t SystemClock::MonotonicNanos() { return Nanos(CLOCK_BOOTTIME); }
 uint64_t SystemClock::Ticks() { return ReadCounter(); }
 
-}  // namespace slotmesh::node
+}  // namespace slotmesh

@@ -1,4 +1,4 @@
-#include "admin/view/plain_text.h"
+#include "slots/base/plain_text.h"
 
 #include <rapidcheck.h>
 
@@ -7,7 +7,7 @@
 #include "gtest/gtest.h"
 #include "nlohmann/json.hpp"
 
-namespace slotmesh::admin {
+namespace slotmesh {
 namespace {
 
 TEST(PlainTextTest, ValidTextEscapesOnlyBytesOutsideCharacters) {
@@ -33,4 +33,4 @@ TEST(PlainTextTest, AnyBytesBecomeUtf8ThatStaysAsItIs) {
 }
 
 }  // namespace
-}  // namespace slotmesh::admin
+}  // namespace slotmesh

@@ -1,13 +1,13 @@
 // Splits a text file that people edit, such as a configuration or ACL file, into lines.
-#ifndef SLOTMESH_NODE_RESP_TEXT_LINES_H_
-#define SLOTMESH_NODE_RESP_TEXT_LINES_H_
+#ifndef SLOTMESH_SLOTS_BASE_TEXT_LINES_H_
+#define SLOTMESH_SLOTS_BASE_TEXT_LINES_H_
 
 #include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
 
-namespace slotmesh::node {
+namespace slotmesh {
 
 // The lines point into `text`. They exclude a UTF-8 byte order mark at the start of the text. A
 // line ends with a line feed or a carriage return, or with the text. The carriage return of a CRLF
@@ -24,6 +24,6 @@ std::string_view InvisibleCharacterIn(std::string_view line);
 // Refuses UTF-16, which Windows PowerShell writes by default. The message says how to fix the file.
 absl::Status CheckTextEncoding(std::string_view text);
 
-}  // namespace slotmesh::node
+}  // namespace slotmesh
 
-#endif  // SLOTMESH_NODE_RESP_TEXT_LINES_H_
+#endif  // SLOTMESH_SLOTS_BASE_TEXT_LINES_H_

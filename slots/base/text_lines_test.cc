@@ -1,9 +1,9 @@
-#include "node/resp/text_lines.h"
+#include "slots/base/text_lines.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace slotmesh::node {
+namespace slotmesh {
 namespace {
 
 using testing::ElementsAre;
@@ -25,4 +25,4 @@ TEST(TextLinesTest, AReturnAtTheEndOfAnInsertedValueStaysInItsLine) {
 }
 
 }  // namespace
-}  // namespace slotmesh::node
+}  // namespace slotmesh

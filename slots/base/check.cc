@@ -1,4 +1,4 @@
-#include "slots/check.h"
+#include "slots/base/check.h"
 
 #include <cstdio>
 #include <cstdlib>
