@@ -69,7 +69,7 @@ absl::Duration Reconciler::Lay(const Declaration& declared, const ClusterView& v
 }
 
 absl::Status Reconciler::Perform(const LayoutStep& step) {
-  const auto cause = control_.Explain(CauseScope::kLayout, kDeclaredCause);
+  const auto cause = control_.Explain(CauseScope::kLayout, kDeclaredCause, {});
   Operations operations(control_, {.now = env_.now,
                                    .sleep = env_.sleep,
                                    .cancelled = env_.stopping,

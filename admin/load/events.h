@@ -34,6 +34,14 @@ std::string_view NameOf(EventKind kind);
 // The events that an operation may explain.
 enum class CauseScope : uint8_t { kLayout, kFailover, kConfig };
 
+// Who has asked for a change. Both are empty if the cluster has acted by itself.
+struct Actor {
+  std::string user;  // Empty for a caller that has only proved the cluster's secret.
+  std::string address;
+
+  friend bool operator==(const Actor&, const Actor&) = default;
+};
+
 struct ClusterEvent {
   // The better source of a cause wins when histories merge. The numbers are stored and sent.
   enum class Source : uint8_t { kPresumed = 0, kInitiator = 1, kObserved = 2 };

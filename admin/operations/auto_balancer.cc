@@ -77,7 +77,7 @@ void AutoBalancer::Balance(const ClusterView& view, const BalancePolicy& policy)
   log_(StrCat("moving ", slots::DescribeOwned(CountSlots(plan), CountDatabases(plan)),
               " to even out ", metric));
   const auto cause =
-      control_.Explain(CauseScope::kLayout, StrCat("cluster-auto-rebalance ", metric));
+      control_.Explain(CauseScope::kLayout, StrCat("cluster-auto-rebalance ", metric), {});
   const absl::Status moved = PlanRunner(control_, environment_).RunPlan(plan, /*dry_run=*/false);
   if (moved.ok()) return;
   log_(StrCat("stopped ", moved.message()));

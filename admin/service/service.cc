@@ -114,7 +114,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
   grpc::Status TakeOver(grpc::ServerContext* context, const wire::TakeOverRequest* request,
                         wire::TakeOverReply*) override {
     return Run(context, "TakeOver", [&] {
-      const auto cause = control_.Explain(CauseScope::kFailover, kDeclaredCause);
+      const auto cause = control_.Explain(CauseScope::kFailover, kDeclaredCause, {});
       const absl::Status meant = CheckIsSelf(request->node());
       return meant.ok() ? Silently(context).Failover(/*force=*/false, /*accept_data_loss=*/false)
                         : meant;
@@ -516,7 +516,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
                           google::protobuf::Message* reply,
                           absl::FunctionRef<absl::Status(ConfigControl&)> call) {
     return Answer(context, method, reply, [&] {
-      const auto cause = control_.Explain(CauseScope::kConfig, "the slotmesh tool");
+      const auto cause = control_.Explain(CauseScope::kConfig, "the slotmesh tool", {});
       if (options_.config != nullptr) return call(*options_.config);
       return absl::UnimplementedError("the node has no shared configuration");
     });
@@ -531,7 +531,7 @@ class AdminServiceImpl final : public AdminService, public wire::Admin::Service 
             "this node is already changing the cluster for somebody: wait until that is done "
             "(slotmesh watch)");
       }
-      const auto cause = control_.Explain(name.scope, StrCat("slotmesh ", name.subcommand));
+      const auto cause = control_.Explain(name.scope, StrCat("slotmesh ", name.subcommand), {});
       bool gone = false;
       Operations operations(
           control_, {.now = options_.now,

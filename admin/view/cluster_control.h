@@ -176,9 +176,12 @@ class ClusterControl {
   // Asks all live members at once. One that is slow or runs an older release is left out.
   virtual absl::StatusOr<MemberAnswers> AskAboutLoad(const LoadQuestion& question) = 0;
   // While the result lives, this node records the events in `scope` with this cause.
-  virtual std::shared_ptr<const void> Explain(CauseScope /*scope*/, const std::string& /*cause*/) {
+  virtual std::shared_ptr<const void> Explain(CauseScope /*scope*/, const std::string& /*cause*/,
+                                              const Actor& /*actor*/) {
     return nullptr;
   }
+  // Records a request for a change as an event. `request` is a line such as "slotmesh drain".
+  virtual void Audit(const std::string& /*request*/, const Actor& /*actor*/) {}
 
   virtual absl::StatusOr<LibrariesState> Libraries() = 0;
   // Makes `text` a library of the cluster; its name. FAILED_PRECONDITION or INVALID_ARGUMENT with

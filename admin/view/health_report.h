@@ -71,6 +71,9 @@ enum class Symptom : uint8_t {
   kDiskSlow = 34,
   kDiskNearlyFull = 35,
   kDiskFailing = 36,
+  kRetiredSecret = 37,  // Its files have a cluster-secret that a rotation has retired.
+  kHiddenUserDiffers =
+      38,  // A shared user hides one in its files that has other rules or passwords.
 };
 
 // The progress of a slot move, as its source knows it.

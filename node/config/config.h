@@ -131,6 +131,7 @@ struct Config {
   int64_t http_port = 0;  // 0: port + 30000; -1: none.
   std::vector<std::string> http_bind = {"127.0.0.1", "-::1"};
   bool http_auth = false;
+  bool tls_http = false;
 
   // TLS.
   int64_t tls_port = 0;
@@ -327,6 +328,7 @@ struct Config {
   int64_t cluster_auto_rebalance_threshold = 20;  // Percent.
   std::string cluster_machine;  // The host of this node's container. Empty: the announced address.
   std::string cluster_secret;
+  std::string cluster_name;
   std::string cluster_announce_ip, cluster_announce_hostname, cluster_announce_human_nodename;
   std::string cluster_announce_client_ipv4, cluster_announce_client_ipv6;
   int64_t cluster_announce_port = 0, cluster_announce_bus_port = 0, cluster_announce_tls_port = 0;

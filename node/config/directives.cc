@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <limits>
 
-#include "absl/status/statusor.h"
 #include "absl/strings/ascii.h"
+#include "node/config/directive_rows.h"
 #include "node/config/enum_names.h"
 #include "node/config/seed_address.h"
 #include "node/config/special_fields.h"
@@ -13,109 +12,6 @@
 
 namespace slotmesh::node {
 namespace {
-
-constexpr int64_t kIntMin = std::numeric_limits<int32_t>::min();
-constexpr int64_t kIntMax = std::numeric_limits<int32_t>::max();
-constexpr int64_t kUintMax = std::numeric_limits<uint32_t>::max();
-constexpr int64_t kLongMax = std::numeric_limits<int64_t>::max();
-constexpr uint64_t kULongMax = std::numeric_limits<uint64_t>::max();
-constexpr int64_t kMib = 1024 * 1024;
-
-constexpr DirectiveEffect kLive = DirectiveEffect::kLive;
-constexpr DirectiveEffect kLater = DirectiveEffect::kLater;
-constexpr DirectiveEffect kNever = DirectiveEffect::kNever;
-
-// Rows. "" as alias: none. Flags 0: can be changed at run time.
-
-constexpr Directive Bool(std::string_view name, std::string_view alias, uint32_t flags,
-                         DirectiveEffect effect, bool Config::*field) {
-  return {name, alias, flags, effect, BoolField{field}};
-}
-
-constexpr Directive Int(std::string_view name, std::string_view alias, uint32_t flags,
-                        DirectiveEffect effect, int64_t Config::*field, int64_t min, int64_t max,
-                        NumberUnit unit = NumberUnit::kPlain) {
-  return {name, alias, flags, effect, NumberField{field, min, max, unit}};
-}
-
-constexpr Directive Size(std::string_view name, std::string_view alias, uint32_t flags,
-                         DirectiveEffect effect, uint64_t Config::*field, uint64_t min,
-                         uint64_t max, NumberUnit unit = NumberUnit::kMemory) {
-  return {name, alias, flags, effect, SizeField{field, min, max, unit}};
-}
-
-constexpr Directive Text(std::string_view name, std::string_view alias, uint32_t flags,
-                         DirectiveEffect effect, std::string Config::*field,
-                         const char* (*check)(std::string_view) = nullptr) {
-  return {name, alias, flags, effect, TextField{field, check}};
-}
-
-template <auto kField>
-constexpr Directive Enum(std::string_view name, std::string_view alias, uint32_t flags,
-                         DirectiveEffect effect, absl::Span<const EnumName> names) {
-  return {name, alias, flags, effect,
-          EnumField{names, [](const Config& config) { return static_cast<int>(config.*kField); },
-                    [](Config* config, int value) {
-                      using Type = std::remove_reference_t<decltype(config->*kField)>;
-                      config->*kField = static_cast<Type>(value);
-                    }}};
-}
-
-constexpr Directive Special(std::string_view name, std::string_view alias, uint32_t flags,
-                            DirectiveEffect effect, const SpecialField& field) {
-  return {name, alias, flags, effect, field};
-}
-
-// The peers' settings of what this server does in one way only. Every value that they take is
-// accepted and changes nothing: CONFIG GET shows the one that describes this server. Both set a
-// field that nobody reads, for the check of the value.
-template <int64_t kValue, int64_t kMin, int64_t kMax>
-constexpr Directive Always(std::string_view name) {
-  const auto set = [](DirectiveWords words, bool append, Config*) {
-    Config unused;
-    return Int("", "", 0, kNever, &Config::port, kMin, kMax).Set(words, append, &unused);
-  };
-  return Special(name, "", kHidden, kNever,
-                 {[](const Config&) { return StrCat(kValue); }, set, nullptr});
-}
-
-// Parses the value as any yes/no directive does, with the same error.
-absl::StatusOr<bool> ParseYesOrNo(DirectiveWords words) {
-  Config scratch;
-  absl::Status status =
-      Bool("", "", 0, kNever, &Config::daemonize).Set(words, /*append=*/false, &scratch);
-  if (!status.ok()) return status;
-  return scratch.daemonize;
-}
-
-constexpr Directive AlwaysNo(std::string_view name) {
-  const auto set = [](DirectiveWords words, bool, Config*) { return ParseYesOrNo(words).status(); };
-  return Special(name, "", kHidden, kNever,
-                 {[](const Config&) { return std::string("no"); }, set, nullptr});
-}
-
-std::vector<std::string> NoLines(const Config&) { return {}; }
-
-constexpr Directive AlwaysEmpty(std::string_view name) {
-  const auto set = [](DirectiveWords, bool, Config*) { return absl::OkStatus(); };
-  return Special(name, "", kHidden, kNever, {&fields::GetNothing, set, &NoLines});
-}
-
-// `io-threads-always-active yes` is a second form of `events-per-io-thread 0`. CONFIG REWRITE
-// writes the latter.
-constexpr Directive AlwaysActive(std::string_view name) {
-  const auto get = [](const Config& config) {
-    return std::string(config.events_per_io_thread == 0 ? "yes" : "no");
-  };
-  const auto set = [](DirectiveWords words, bool, Config* config) {
-    const absl::StatusOr<bool> always = ParseYesOrNo(words);
-    if (always.ok() && *always != (config->events_per_io_thread == 0)) {
-      config->events_per_io_thread = *always ? 0 : Config().events_per_io_thread;
-    }
-    return always.status();
-  };
-  return Special(name, "", kHidden, kLive, {get, set, &NoLines});
-}
 
 // INFO and the log show these addresses.
 const char* CheckNoLogin(std::string_view url) {
@@ -171,6 +67,7 @@ constexpr Directive kTable[] = {
     Int("http-port", "", kImmutable, kLive, &Config::http_port, -1, kPortMax),
     Special("http-bind", "", kMultiArg | kImmutable, kLive, fields::kList<&Config::http_bind>),
     Bool("http-auth", "", 0, kLive, &Config::http_auth),
+    Bool("tls-http", "", kImmutable, kLive, &Config::tls_http),
 
     // TLS.
     Int("tls-port", "", kNeedsApply | kOfOneNode, kLive, &Config::tls_port, 0, kPortMax),
@@ -458,7 +355,8 @@ constexpr Directive kTable[] = {
     Int("cluster-auto-rebalance-threshold", "", 0, kLive, &Config::cluster_auto_rebalance_threshold,
         5, 1000),
     Text("cluster-machine", "", kImmutable, kLive, &Config::cluster_machine),
-    Text("cluster-secret", "", kImmutable | kSensitive, kLive, &Config::cluster_secret),
+    Text("cluster-secret", "", kImmutable | kSensitive | kHidden, kLive, &Config::cluster_secret),
+    Text("cluster-name", "", kNotBackedUp, kLive, &Config::cluster_name),
     Text("cluster-announce-ip", "", kOfOneNode, kLive, &Config::cluster_announce_ip),
     Text("cluster-announce-hostname", "", kOfOneNode, kLive, &Config::cluster_announce_hostname,
          &fields::Hostname),

@@ -30,7 +30,7 @@ enum DirectiveFlag : uint32_t {
   kImmutable = 1u << 0,   // Only at start.
   kHidden = 1u << 1,      // CONFIG GET needs the exact name.
   kProtected = 1u << 2,   // CONFIG SET needs enable-protected-configs.
-  kSensitive = 1u << 3,   // Never logged.
+  kSensitive = 1u << 3,   // Never logged. CONFIG GET shows it only to an administrator.
   kMultiArg = 1u << 4,    // Several words; CONFIG SET takes them as one text.
   kRepeated = 1u << 5,    // Only lines of a file, which add up; no CONFIG parameter.
   kNeedsApply = 1u << 6,  // CONFIG SET works only if someone applies it (ConfigStore::OnChange).

@@ -94,6 +94,11 @@ class ShardRole {
   // Discards the staged data, because a full copy replaces this node's data.
   virtual void DropStaged() = 0;
 
+  // --- Events. ---
+
+  // Records that the client has run a command with Flag::kAudited.
+  virtual void Audit(const Client& /*client*/, const Command& /*command*/, Args /*args*/) {}
+
   // --- Health. ---
 
   // True if this node is the primary of at least one slot.

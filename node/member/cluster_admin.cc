@@ -115,7 +115,8 @@ class Admin : public ClusterAdmin {
         [this, question](ClusterState&, const auto& done) { env_.load.AskAll(question, done); },
         kAnswerMax, kEngineLate);
   }
-  std::shared_ptr<const void> Explain(admin::CauseScope scope, const std::string& cause) override {
+  std::shared_ptr<const void> Explain(admin::CauseScope scope, const std::string& cause,
+                                      const admin::Actor&) override {
     return env_.causes.Begin(scope, cause);
   }
   absl::StatusOr<admin::LibrariesState> Libraries() override;

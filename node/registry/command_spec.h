@@ -76,6 +76,7 @@ enum class Flag : uint64_t {
   kWhileSubscribed = 1u << 30,    // A RESP2 client may run it though it has subscriptions.
   kModule = 1u << 31,             // A module's.
   kInternal = uint64_t{1} << 32,  // Exists only for connections with Client::internal.
+  kAudited = uint64_t{1} << 33,   // An administrative change, which a cluster records as an event.
 };
 std::true_type IsBitmask(Flag);
 
