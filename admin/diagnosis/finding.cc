@@ -61,6 +61,8 @@ constexpr ConditionName kConditionNames[] = {
     {ClusterCondition::kModuleMissing, "module-missing"},
     {ClusterCondition::kConfigNotApplied, "config-not-applied"},
     {ClusterCondition::kRotationUnfinished, "rotation-unfinished"},
+    {ClusterCondition::kRetiredSecret, "retired-secret"},
+    {ClusterCondition::kHiddenUserDiffers, "hidden-user-differs"},
     {ClusterCondition::kUsersDiffer, "users-differ"},
     {ClusterCondition::kSettingsDiffer, "settings-differ"},
     {ClusterCondition::kModulesDiffer, "modules-differ"},

@@ -59,6 +59,8 @@ enum class ClusterCondition {
   kModuleMissing,
   kConfigNotApplied,
   kRotationUnfinished,
+  kRetiredSecret,
+  kHiddenUserDiffers,
   kUsersDiffer,
   kSettingsDiffer,
   kModulesDiffer,

@@ -63,6 +63,7 @@ wire::ChangeConfigReply ToWire(const node::SharedOutcome& outcome) {
   wire::ChangeConfigReply reply;
   for (const std::string& member : outcome.pending) reply.add_pending(member);
   for (const std::string& problem : outcome.problems) reply.add_problems(problem);
+  for (const std::string& note : outcome.notes) reply.add_notes(note);
   return reply;
 }
 

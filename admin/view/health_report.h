@@ -71,9 +71,10 @@ enum class Symptom : uint8_t {
   kDiskSlow = 34,
   kDiskNearlyFull = 35,
   kDiskFailing = 36,
-  kRetiredSecret = 37,  // Its files have a cluster-secret that a rotation has retired.
-  kHiddenUserDiffers =
-      38,  // A shared user hides one in its files that has other rules or passwords.
+  // These three concern the node's configuration file and ACL file.
+  kRetiredSecret = 37,       // They have a secret or a password that the cluster has retired.
+  kHiddenUserDiffers = 38,   // They define a shared user in another way.
+  kHiddenUserDisabled = 39,  // They disable a shared user who is enabled.
 };
 
 // The progress of a slot move, as its source knows it.

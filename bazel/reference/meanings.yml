@@ -60,6 +60,8 @@ findings:
   module-missing: A member lacks a module that the cluster requires, or has too old a version.
   config-not-applied: A user or a setting of the cluster is not in force on a member.
   rotation-unfinished: A rotation of the cluster's secret has begun, and the old one still works.
+  retired-secret: A node's files have a secret or a password that the cluster no longer accepts.
+  hidden-user-differs: A node's files define a shared user in another way, without effect.
   users-differ: A user is missing on some members, or has other rules or passwords there.
   settings-differ: >-
     A replica differs from its primary in an important directive, such as `appendonly` or

@@ -37,6 +37,7 @@ struct SharedOutcome {
   std::string secret;                 // The new secret, after kAcceptSecret.
   std::vector<std::string> pending;   // The members that have not confirmed the change.
   std::vector<std::string> problems;  // "MEMBER: what it cannot apply, and why".
+  std::vector<std::string> notes;     // Sentences on side effects of the change.
 };
 
 }  // namespace slotmesh::node

@@ -39,6 +39,8 @@ class SinglePort {
   // The tenant whose database has this index. Empty if it belongs to none.
   virtual std::string_view TenantOf(int index) const = 0;
 
+  // False while this node belongs to no formed cluster, so that it knows none of the databases.
+  virtual bool IsInFormedCluster() const = 0;
   // False from the node's start until it has reached the other members, for a few seconds at most.
   // Until then, messages between the nodes would be lost.
   virtual bool HasMetPeers() = 0;

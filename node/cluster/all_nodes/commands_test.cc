@@ -35,6 +35,7 @@ class NoRelay : public SinglePort {
   bool Owns(int) const override { return false; }
   bool HasCurrentKeys(int) const override { return false; }
   std::string_view TenantOf(int) const override { return {}; }
+  bool IsInFormedCluster() const override { return true; }
   bool HasMetPeers() override { return true; }
   bool KnowsTenants() const override { return true; }
   bool HasMajority() const override { return true; }

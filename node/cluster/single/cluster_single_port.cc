@@ -16,6 +16,16 @@ constexpr uint64_t kIdBaseMax = uint64_t{1} << 52;
 // A member that has died unnoticed delays the first messages of a started node by this much.
 constexpr int64_t kMeetPeersNanos = 3'000'000'000;
 
+// A node that is alone claims the slots of the keys in its files, which makes it no cluster.
+bool IsFormedMap(const slots::SlotMap& map, const Config& config) {
+  const auto has_databases = [](const slots::ShardInfo& shard) {
+    return !shard.slots.WholeSlots().empty();
+  };
+  const bool needs_all = map.data().nodes.size() == 1 && config.cluster_require_full_coverage;
+  return map.assigned_slots() >= (needs_all ? slots::kSlotCount : 1) ||
+         std::ranges::any_of(map.data().shards, has_databases);
+}
+
 }  // namespace
 
 ClusterSinglePort::ClusterSinglePort(const Dependencies& dependencies)
@@ -42,6 +52,19 @@ ClusterSinglePort::ClusterSinglePort(const Dependencies& dependencies)
 }
 
 ClusterSinglePort::~ClusterSinglePort() { engine_.single_port = nullptr; }
+
+// Clients move to another node only when their connection closes.
+void ClusterSinglePort::FollowMembership() {
+  const slots::SlotMap& map = state_.picture().Shown();
+  if (map.data().nodes.empty()) return;  // The node is fetching its ledger.
+  const bool formed = map.FindNode(state_.self_id()) != nullptr && IsFormedMap(map, engine_.config);
+  if (!std::exchange(formed_, formed) || formed) return;
+  clients_.ForEach([](Client& client) {
+    if (client.single_port && !client.single.is_proxy && client.host() != nullptr) {
+      client.host()->Close(client, /*after_replies=*/true);
+    }
+  });
+}
 
 // Dropping a database's keys notifies their watchers, but a client may also depend on a key's being
 // absent, in a database that has no key to drop.
@@ -76,12 +99,13 @@ void ClusterSinglePort::ResolveAllClients() {
 }
 
 void ClusterSinglePort::OnPicture() {
+  FollowMembership();
   ReleaseLostDatabases();
   admission_.OnPicture();
   if (std::exchange(resolved_version_, catalog_.version()) != catalog_.version()) {
     ResolveAllClients();
   }
-  sentinel_.OnPicture();
+  if (formed_) sentinel_.OnPicture();
   relay_.OnPicture();
   host_.OnPicture();
   // Clients that wait for keys of a database that has left follow it now.

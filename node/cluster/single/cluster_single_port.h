@@ -65,6 +65,7 @@ class ClusterSinglePort final : public SinglePort {
   bool Owns(int index) const override { return admission_.Owns(index); }
   bool HasCurrentKeys(int index) const override { return admission_.HasCurrentKeys(index); }
   std::string_view TenantOf(int index) const override;
+  bool IsInFormedCluster() const override { return formed_; }
   bool HasMetPeers() override;
   bool KnowsTenants() const override;
   bool HasMajority() const override { return state_.picture().has_majority; }
@@ -80,6 +81,7 @@ class ClusterSinglePort final : public SinglePort {
   void Forget(Client& client) override { relay_.Forget(client); }
 
  private:
+  void FollowMembership();
   void ReleaseLostDatabases();
   void ResolveAllClients();
 
@@ -88,6 +90,7 @@ class ClusterSinglePort final : public SinglePort {
   ClientTable& clients_;
   const ClusterState& state_;
   const int64_t started_ns_;  // Monotonic.
+  bool formed_ = false;
   bool met_peers_ = false;
   slots::SlotSet own_;             // The whole slots of this node's shard in the last picture.
   uint64_t resolved_version_ = 0;  // Of the catalog, at the last ResolveAllClients().
