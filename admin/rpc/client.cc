@@ -12,11 +12,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "admin/rpc/wire_text.h"
+#include "admin/rpc/methods.h"
 #include "gossip/bus/grpc_call.h"
 #include "gossip/bus/grpc_credentials.h"
 #include "gossip/bus/grpc_loop.h"
-#include "slots/base/check.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -26,28 +26,6 @@ using google::protobuf::MessageLite;
 using grpc::internal::BlockingUnaryCall;
 using grpc::internal::ClientReaderFactory;
 using grpc::internal::RpcMethod;
-
-// Returns the path of the RPC that takes `request`, such as "/slotmesh.admin.wire.Admin/Status".
-std::string PathOf(const AdminClient::Message& request, const AdminClient::Message& reply,
-                   bool streams) {
-  const auto* const service = wire::StatusRequest::descriptor()->file()->FindServiceByName("Admin");
-  const google::protobuf::MethodDescriptor* method = nullptr;
-  for (int i = 0; i < service->method_count(); ++i) {
-    if (service->method(i)->input_type() == request.GetDescriptor()) method = service->method(i);
-  }
-  CHECK(method != nullptr);
-  CHECK(method->output_type() == reply.GetDescriptor());
-  CHECK(method->server_streaming() == streams);
-  return absl::StrCat("/", service->full_name(), "/", method->name());
-}
-
-// The member could not parse such a request, and would not say why.
-absl::Status CheckStrings(const AdminClient::Message& request) {
-  const std::unique_ptr<AdminClient::Message> copy(request.New());
-  copy->CopyFrom(request);
-  if (!MakeStringsValid(copy.get())) return absl::OkStatus();
-  return absl::InvalidArgumentError("an argument is not UTF-8 text");
-}
 
 class AdminClientImpl final : public AdminClient {
  public:
@@ -60,16 +38,16 @@ class AdminClientImpl final : public AdminClient {
 
  private:
   absl::Status CallInto(const Message& request, Message* reply) override {
-    if (absl::Status valid = CheckStrings(request); !valid.ok()) return valid;
-    const std::string path = PathOf(request, *reply, /*streams=*/false);
+    ASSIGN_OR_RETURN(const auto* const rpc, RpcFor(request, *reply, /*streams=*/false));
+    const std::string path = PathOf(*rpc);
     absl::Status status = CallOnce(path, request, reply);
     return ShouldRetry(status) ? CallOnce(path, request, reply) : status;
   }
 
   absl::Status StreamInto(const Message& request, Message* reply,
                           absl::FunctionRef<bool()> on_reply) override {
-    if (absl::Status valid = CheckStrings(request); !valid.ok()) return valid;
-    const std::string path = PathOf(request, *reply, /*streams=*/true);
+    ASSIGN_OR_RETURN(const auto* const rpc, RpcFor(request, *reply, /*streams=*/true));
+    const std::string path = PathOf(*rpc);
     bool begun = false;
     absl::Status status = StreamOnce(path, request, reply, on_reply, &begun);
     if (begun || !ShouldRetry(status)) return status;

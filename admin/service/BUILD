@@ -1,5 +1,5 @@
-# The Admin service that each member offers on its bus.
-load("//bazel:folder.bzl", "cc_folder")
+# The Admin service that each member offers on its bus and its client port.
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 load("//bazel:optimisation.bzl", "COLD")
 
 cc_folder(
@@ -15,5 +15,12 @@ cc_folder(
         "//gossip/bus",
         "//slots",
         "@absl",
+        "@grpc",
+        "@protobuf",
     ],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [":service"],
 )

@@ -1,17 +1,20 @@
-// The Admin service over a ClusterControl, to be registered on the bus's gRPC server.
+// The Admin service over a ClusterControl. The bus's gRPC server offers it to callers that prove
+// the cluster's secret. SERVERADMIN offers it to users, within their rights.
 //
-// Callers prove themselves as on the bus. Each call has a thread of gRPC's for as long as it runs;
-// at most kAdminCallsMax at a time, and one change (form, add,
-// drain, remove, reshard, rebalance, fail over) at a time. Thread-safe. Must outlive the server.
+// Each call occupies its caller's thread for as long as it runs. One change in several steps runs
+// at a time. Thread-safe. Must outlive the gRPC server.
 #ifndef SLOTMESH_ADMIN_SERVICE_SERVICE_H_
 #define SLOTMESH_ADMIN_SERVICE_SERVICE_H_
 
 #include <functional>
 #include <memory>
 #include <string>
+#include <string_view>
+#include <vector>
 
-#include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "admin/load/events.h"
 #include "admin/view/cluster_control.h"
 #include "admin/view/config_control.h"
 #include "admin/view/urgent_control.h"
@@ -24,7 +27,7 @@ class Service;
 
 namespace slotmesh::admin {
 
-inline constexpr int kAdminCallsMax = 32;
+inline constexpr int kAdminCallsMax = 32;  // On the bus at a time.
 inline constexpr absl::Duration kWatchEveryMin = absl::Milliseconds(100);
 inline constexpr size_t kLogLinesMax = 10'000;
 
@@ -40,13 +43,30 @@ struct AdminServiceOptions {
   std::function<void(const std::string&)> log = [](const std::string&) {};
 };
 
+// The other end of one call, on either transport.
+struct AdminCaller {
+  Actor actor;
+  std::string subcommand;  // Of `slotmesh`, as the caller states it. May be empty.
+  std::function<bool()> has_gone;
+  // Passes on a serialised reply, and may block. Returns false if the caller has gone.
+  std::function<bool(std::string)> send;
+};
+
 class AdminService {
  public:
   virtual ~AdminService() = default;
   virtual grpc::Service* service() = 0;
+  // Runs the RPC `method`, such as "Status". REQUIRES: the caller has its RightsFor().
+  virtual absl::Status Run(std::string_view method, const std::string& request,
+                           const AdminCaller& caller) = 0;
   // Ends running Watch and Logs streams and changes soon, so that the server can shut down.
   virtual void Stop() = 0;
 };
+
+// The commands that a user must be allowed to run for this request, named as in ACL rules. Never
+// empty. UNIMPLEMENTED for an unknown method.
+absl::StatusOr<std::vector<std::string>> RightsFor(std::string_view method,
+                                                   const std::string& request);
 
 // `control` and `auth` outlive the service.
 std::unique_ptr<AdminService> MakeAdminService(ClusterControl* control, bus::Authenticator* auth,

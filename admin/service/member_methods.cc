@@ -1,0 +1,229 @@
+// The RPCs that change members, their roles and the owners of data.
+
+#include <algorithm>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "admin/declared/declaration.h"
+#include "admin/operations/operations.h"
+#include "admin/rpc/admin.pb.h"
+#include "admin/rpc/wire.h"
+#include "admin/rpc/wire_names.h"
+#include "admin/service/method.h"
+#include "slots/base/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+absl::StatusOr<NodeAddress> ReadAddress(const wire::Address& address) {
+  if (address.host().empty() || address.port() == 0 || address.port() > UINT16_MAX ||
+      address.bus_port() > UINT16_MAX) {
+    return absl::InvalidArgumentError(
+        StrCat("not a node's address: ", address.host(), ":", address.port()));
+  }
+  return NodeAddress{address.host(), static_cast<uint16_t>(address.port()),
+                     static_cast<uint16_t>(address.bus_port())};
+}
+
+NamedWeights ReadWeights(const wire::RebalanceRequest& request) {
+  NamedWeights weights;
+  for (const wire::Weight& weight : request.weights())
+    weights.emplace_back(weight.node(), weight.weight());
+  return weights;
+}
+
+absl::Status CheckIsSelf(const RunningCall& call, const std::string& id) {
+  if (call.state.options.self().node.ToHex() == id) return absl::OkStatus();
+  return absl::FailedPreconditionError(StrCat("another node has taken the address of ", id));
+}
+
+// Runs a change in several steps, and streams its progress. `detail` ends the cause of its events.
+absl::Status Operate(RunningCall& call, absl::FunctionRef<absl::Status(Operations&)> change,
+                     CauseScope scope = CauseScope::kLayout, std::string_view detail = {}) {
+  if (call.state.changing.exchange(true)) {
+    return absl::FailedPreconditionError(
+        "this node is already changing the cluster for somebody: wait until that is done "
+        "(slotmesh watch)");
+  }
+  const auto cause = call.Explain(scope, detail);
+  bool gone = false;
+  const auto send = [&](const ProgressReport& report) {
+    const auto view = call.control().View();
+    wire::Progress progress = ToWire(report, *(view.ok() ? view->map : slots::SlotMap::Empty()));
+    if (!call.Send(&progress)) gone = true;
+  };
+  Operations operations(call.control(), {.now = call.state.options.now,
+                                         .sleep = call.state.options.sleep,
+                                         .cancelled = [&] { return gone || call.IsCancelled(); },
+                                         .report = send});
+  absl::Status status = change(operations);
+  call.state.changing = false;
+  return status;
+}
+
+absl::Status OnForm(RunningCall& call, const wire::FormRequest& request) {
+  std::vector<NodeAddress> others;
+  for (const wire::Address& address : request.others()) {
+    ASSIGN_OR_RETURN(others.emplace_back(), ReadAddress(address));
+  }
+  return Operate(call, [&](Operations& operations) {
+    return operations.Form(others, static_cast<int>(request.replicas()));
+  });
+}
+
+absl::Status OnAddNode(RunningCall& call, const wire::AddNodeRequest& request) {
+  ASSIGN_OR_RETURN(const NodeAddress node, ReadAddress(request.node()));
+  return Operate(call, [&](Operations& operations) {
+    RETURN_IF_ERROR(operations.AddNode(node, request.replica_of(), request.accept_data_loss()));
+    ConfigControl* const config = call.state.options.config;
+    return config != nullptr ? config->AwaitApplied() : absl::OkStatus();
+  });
+}
+
+absl::Status OnRemoveNode(RunningCall& call, const wire::RemoveNodeRequest& request) {
+  return Operate(call, [&](Operations& operations) {
+    return operations.RemoveNode(request.node(), request.accept_data_loss());
+  });
+}
+
+absl::Status OnDrain(RunningCall& call, const wire::DrainRequest& request) {
+  return Operate(call, [&](Operations& operations) { return operations.Drain(request.node()); });
+}
+
+absl::Status OnReshard(RunningCall& call, const wire::ReshardRequest& request) {
+  call.dry_run |= request.dry_run();
+  const int slots = static_cast<int>(std::min<uint32_t>(request.slots(), slots::kSlotCount + 1));
+  return Operate(call, [&](Operations& operations) {
+    return operations.Reshard(request.to(), slots, {request.from().begin(), request.from().end()},
+                              call.dry_run);
+  });
+}
+
+absl::Status OnRebalance(RunningCall& call, const wire::RebalanceRequest& request) {
+  call.dry_run |= request.dry_run();
+  return Operate(call, [&](Operations& operations) {
+    return operations.Rebalance(ReadWeights(request), request.threshold_percent(), call.dry_run);
+  });
+}
+
+absl::Status OnRebalanceByLoad(RunningCall& call, const wire::RebalanceByLoadRequest& request) {
+  call.dry_run |= request.options().dry_run();
+  const bool by_cpu = request.by() == wire::RebalanceByLoadRequest::CPU;
+  const double percent = request.options().threshold_percent();
+  const auto rebalance = [&](Operations& operations) {
+    return operations.RebalanceByLoad(
+        ReadWeights(request.options()),
+        {by_cpu ? LoadMetric::kCpu : LoadMetric::kMemory, percent, percent / 2}, call.dry_run);
+  };
+  return Operate(call, rebalance, CauseScope::kLayout, by_cpu ? " --by cpu" : " --by memory");
+}
+
+absl::Status OnMoveDatabase(RunningCall& call, const wire::MoveDatabaseRequest& request) {
+  return Operate(call, [&](Operations& operations) {
+    return operations.MoveDatabase(FromWire(request.name()), request.to());
+  });
+}
+
+absl::Status OnFailover(RunningCall& call, const wire::FailoverRequest& request) {
+  const auto fail_over = [&](Operations& operations) {
+    return operations.Failover(request.force(), request.accept_data_loss());
+  };
+  return Operate(call, fail_over, CauseScope::kFailover);
+}
+
+absl::Status OnTakeOver(RunningCall& call, const wire::TakeOverRequest& request,
+                        wire::TakeOverReply*) {
+  RETURN_IF_ERROR(CheckIsSelf(call, request.node()));
+  const auto cause = call.control().Explain(CauseScope::kFailover, kDeclaredCause, {});
+  Operations operations(call.control(), {.now = call.state.options.now,
+                                         .sleep = call.state.options.sleep,
+                                         .cancelled = [&] { return call.IsCancelled(); },
+                                         .report = [](const ProgressReport&) {}});
+  return operations.Failover(/*force=*/false, /*accept_data_loss=*/false);
+}
+
+absl::Status OnDetach(RunningCall& call, const wire::DetachRequest& request, wire::DetachReply*) {
+  RETURN_IF_ERROR(CheckIsSelf(call, request.node()));
+  return call.control().Detach(kStepTimeout);
+}
+
+absl::Status OnScaleDown(RunningCall& call, const wire::ScaleDownRequest& request,
+                         wire::ScaleDownReply* reply) {
+  RETURN_IF_ERROR(call.control().ScaleDown(request.ordinal_limit()));
+  ASSIGN_OR_RETURN(const ClusterView view, call.control().View());
+  reply->set_left(StandingOf(view).history == History::kFresh);
+  return absl::OkStatus();
+}
+
+absl::Status OnAcceptEmpty(RunningCall& call, const wire::AcceptEmptyRequest& request,
+                           wire::AcceptEmptyReply* reply) {
+  ASSIGN_OR_RETURN(const slots::NodeId successor,
+                   call.control().AcceptEmpty(request.accept_data_loss(), kStepTimeout));
+  if (!successor.is_zero()) reply->set_successor(successor.ToHex());
+  return absl::OkStatus();
+}
+
+absl::Status OnRecoverQuorum(RunningCall& call, const wire::RecoverQuorumRequest&,
+                             wire::RecoverQuorumReply*) {
+  return call.control().RecoverQuorum(kStepTimeout);
+}
+
+absl::Status OnRestart(RunningCall& call, const wire::RestartRequest&, wire::RestartReply*) {
+  RETURN_IF_ERROR(call.state.options.check_restart());
+  call.Audit();  // The node may stop before the call ends.
+  return call.control().Restart();
+}
+
+absl::Status OnCheckRestart(RunningCall& call, const wire::CheckRestartRequest&,
+                            wire::CheckRestartReply*) {
+  return call.state.options.check_restart();
+}
+
+absl::Status OnAnnounceStop(RunningCall& call, const wire::AnnounceStopRequest& request,
+                            wire::AnnounceStopReply*) {
+  const AdminServiceOptions& options = call.state.options;
+  if (call.state.planned_stop.Announce(options.now(), request.stopping(), request.obstacle()))
+    options.log(StrCat("A planned stop of this node waits, because ", request.obstacle(), "."));
+  return absl::OkStatus();
+}
+
+absl::Status OnUnblock(RunningCall& call, const wire::UnblockRequest&, wire::UnblockReply* reply) {
+  UrgentControl* const urgent = call.state.options.urgent;
+  if (urgent == nullptr) return absl::UnimplementedError("the node has no clients");
+  ASSIGN_OR_RETURN(const auto done, urgent->Unblock());
+  reply->set_killed_script(done.killed_script);
+  reply->set_ended_pause(done.ended_pause);
+  reply->set_maxclients(done.maxclients);
+  return absl::OkStatus();
+}
+
+constexpr char kMoveRights[] = "cluster|migrateslots";
+
+constexpr AdminMethod kMemberMethods[] = {
+    // A node that joins gets the secret and all users.
+    {"Form", kAdministratorRights, Typed<OnForm>, "create"},
+    {"AddNode", kAdministratorRights, Typed<OnAddNode>, "add-node"},
+    {"RemoveNode", "cluster|forget cluster|migrateslots", Typed<OnRemoveNode>, "remove-node"},
+    {"Drain", kMoveRights, Typed<OnDrain>, "drain"},
+    {"Reshard", kMoveRights, Typed<OnReshard>, "reshard"},
+    {"Rebalance", kMoveRights, Typed<OnRebalance>, "rebalance"},
+    {"RebalanceByLoad", kMoveRights, Typed<OnRebalanceByLoad>, "rebalance"},
+    {"MoveDatabase", kMoveRights, Typed<OnMoveDatabase>, "database move"},
+    {"Failover", "cluster|failover", Typed<OnFailover>, "failover"},
+    {"AcceptEmpty", kAdministratorRights, Typed<OnAcceptEmpty>, "accept-empty"},
+    {"RecoverQuorum", kAdministratorRights, Typed<OnRecoverQuorum>, "recover-quorum"},
+    {"Restart", "shutdown", Typed<OnRestart>, "restart"},
+    {"CheckRestart", "shutdown", Typed<OnCheckRestart>},
+    {"AnnounceStop", "shutdown", Typed<OnAnnounceStop>},
+    {"Unblock", "script|kill function|kill client|unpause config|set", Typed<OnUnblock>, "unblock"},
+    // The events of these three have the declared size as their cause.
+    {"TakeOver", kAdministratorRights, Typed<OnTakeOver>},
+    {"Detach", kAdministratorRights, Typed<OnDetach>},
+    {"ScaleDown", kAdministratorRights, Typed<OnScaleDown>},
+};
+
+}  // namespace
+
+absl::Span<const AdminMethod> MemberMethods() { return kMemberMethods; }
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,133 @@
+// The RPCs that change nothing.
+
+#include <algorithm>
+
+#include "admin/diagnosis/check.h"
+#include "admin/rpc/admin.pb.h"
+#include "admin/rpc/wire.h"
+#include "admin/rpc/wire_config.h"
+#include "admin/service/method.h"
+
+namespace slotmesh::admin {
+namespace {
+
+absl::Status OnStatus(RunningCall& call, const wire::StatusRequest&, wire::ClusterStatus* reply) {
+  ASSIGN_OR_RETURN(const ClusterView view, call.View());
+  *reply = ToWire(view);
+  reply->set_stopping(call.state.planned_stop.IsAnnounced(call.state.options.now()));
+  return absl::OkStatus();
+}
+
+absl::Status OnWatch(RunningCall& call, const wire::WatchRequest& request) {
+  const absl::Duration every = std::max(kWatchEveryMin, absl::Milliseconds(request.interval_ms()));
+  for (;;) {
+    wire::ClusterStatus status;
+    RETURN_IF_ERROR(OnStatus(call, {}, &status));
+    if (!call.Send(&status) || !call.Sleep(every)) return absl::OkStatus();
+  }
+}
+
+absl::Status OnCheck(RunningCall& call, const wire::CheckRequest&, wire::CheckReply* reply) {
+  ASSIGN_OR_RETURN(const ClusterView view, call.View());
+  *reply = ToWire(view, Check(view));
+  return absl::OkStatus();
+}
+
+template <typename Value, typename Reply>
+absl::Status ReplyWith(const absl::StatusOr<Value>& value, Reply* reply) {
+  if (value.ok()) *reply = ToWire(*value);
+  return value.status();
+}
+
+absl::Status OnSettings(RunningCall& call, const wire::SettingsRequest&,
+                        wire::SettingsReply* reply) {
+  UrgentControl* const urgent = call.state.options.urgent;
+  if (urgent == nullptr) return absl::UnimplementedError("the node has no settings");
+  return ReplyWith(urgent->Settings(), reply);
+}
+
+absl::Status OnStanding(RunningCall& call, const wire::StandingRequest&,
+                        wire::StandingReply* reply) {
+  ASSIGN_OR_RETURN(const ClusterView view, call.control().View());
+  *reply = ToWire(StandingOf(view));
+  return absl::OkStatus();
+}
+
+absl::Status OnHoldings(RunningCall& call, const wire::HoldingsRequest&,
+                        wire::HoldingsReply* reply) {
+  ASSIGN_OR_RETURN(const Holdings holdings, call.control().HoldingsOf(slots::NodeId()));
+  reply->set_keys(holdings.keys);
+  reply->set_lost_on_restart(holdings.lost_on_restart);
+  reply->set_unowned_slots(holdings.unowned_slots.ToString());
+  return absl::OkStatus();
+}
+
+absl::Status OnMoveTotals(RunningCall& call, const wire::MoveTotalsRequest& request,
+                          wire::MoveTotalsReply* reply) {
+  ASSIGN_OR_RETURN(const MoveTotals totals, call.control().TotalsOf(request.id(), slots::NodeId()));
+  reply->set_keys(totals.keys);
+  reply->set_bytes(totals.bytes);
+  return absl::OkStatus();
+}
+
+absl::Status OnSizes(RunningCall& call, const wire::SizesRequest&, wire::SizesReply* reply) {
+  return ReplyWith(call.control().SizesOf(slots::NodeId()), reply);
+}
+
+absl::Status OnLibraries(RunningCall& call, const wire::LibrariesRequest&,
+                         wire::LibrariesReply* reply) {
+  return ReplyWith(call.control().Libraries(), reply);
+}
+
+absl::Status OnModules(RunningCall& call, const wire::ModulesRequest&, wire::ModulesReply* reply) {
+  return ReplyWith(call.control().Modules(), reply);
+}
+
+absl::Status OnConfig(RunningCall& call, const wire::ConfigRequest& request,
+                      wire::ConfigReply* reply) {
+  ASSIGN_OR_RETURN(ConfigControl* const config, call.config());
+  return ReplyWith(config->Report(request.with_users()), reply);
+}
+
+std::string RightsForConfig(const std::string& bytes) {
+  wire::ConfigRequest request;
+  return request.ParseFromString(bytes) && !request.with_users() ? "" : "acl|users";
+}
+
+absl::Status OnLogs(RunningCall& call, const wire::LogsRequest& request) {
+  size_t limit = std::clamp<size_t>(request.lines(), 1, kLogLinesMax);
+  for (uint64_t after = 0;; limit = kLogLinesMax) {
+    for (const LogEntry& entry : call.control().Logs(after, limit)) {
+      after = entry.number;
+      wire::LogLine line;
+      line.set_unix_ms(absl::ToUnixMillis(entry.time));
+      line.set_level(entry.level);
+      line.set_text(entry.text);
+      if (!call.Send(&line)) return absl::OkStatus();
+    }
+    if (!request.follow() || !call.Sleep(kWatchEveryMin)) return absl::OkStatus();
+  }
+}
+
+constexpr char kViewRights[] = "info cluster|nodes";
+
+constexpr AdminMethod kReadingMethods[] = {
+    {"Status", kViewRights, Typed<OnStatus>},
+    {"Watch", kViewRights, Typed<OnWatch>},
+    {"Check", kViewRights, Typed<OnCheck>},
+    {"Standing", kViewRights, Typed<OnStanding>},
+    {"Holdings", kViewRights, Typed<OnHoldings>},
+    {"MoveTotals", kViewRights, Typed<OnMoveTotals>},
+    {"Sizes", kViewRights, Typed<OnSizes>},
+    {"Settings", "config|get acl|users", Typed<OnSettings>},
+    {"Config", "config|get", Typed<OnConfig>, {}, RightsForConfig},
+    {"Libraries", "function|list", Typed<OnLibraries>},
+    {"Modules", "module|list", Typed<OnModules>},
+    {"Logs", "serverlog", Typed<OnLogs>},
+};
+
+}  // namespace
+
+absl::Span<const AdminMethod> ReadingMethods() { return kReadingMethods; }
+
+}  // namespace slotmesh::admin
