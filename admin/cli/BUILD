@@ -6,9 +6,9 @@ exports_files(["main.cc"])
 cc_folder(
     name = "cli",
     optimise = COLD,
-    levels = {"cli.cc": ONCE},
     deps = [
         "//admin/backup",
+        "//admin/cli/syntax",
         "//admin/console",
         "//admin/declared",
         "//admin/diagnosis",
@@ -32,7 +32,6 @@ cc_folder(
         "//node/threads",
         "//slots",
         "@absl",
-        "@cli11",
         "@nlohmann_json",
     ],
 )

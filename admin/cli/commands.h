@@ -7,7 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "admin/cli/subcommand.h"
+#include "admin/cli/global_options.h"
+#include "admin/cli/invocation.h"
+#include "admin/cli/syntax/subcommand.h"
 #include "admin/session/environment.h"
 #include "node/persist/check_tools.h"
 
@@ -34,9 +36,17 @@ std::vector<Subcommand> SecretCommands();
 std::vector<Subcommand> DevCommands(const CliEnvironment& environment);
 std::vector<Subcommand> FileCommands();
 std::vector<Subcommand> CompletionCommands();
+std::vector<Subcommand> HelpCommands();
 
 // The subcommands of all groups, in the order in which --help lists them.
 std::vector<Subcommand> AllCommands(const CliEnvironment& environment);
+
+// The program as a whole. Its options point into `global`.
+Subcommand ToolCommand(GlobalArguments* global, const CliEnvironment& environment);
+
+// Both return the exit code.
+int ShowHelp(const Invocation& cli, const CommandPath& path);
+int ShowVersion(const Invocation& cli);
 
 // Runs the RDB or AOF checker under the name `program`, with the arguments `words`. Returns the
 // exit code.

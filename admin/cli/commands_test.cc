@@ -90,7 +90,7 @@ TEST_F(CommandsTest, EveryCommandThatChangesSomethingAcceptsYes) {
                   "compare", "status", "nodes", "slots", "check", "watch", "logs", "modules",
                   "functions list", "functions diff", "database list", "users list", "config get",
                   "config diff", "check-rdb", "completion", "backup list", "backup verify", "top",
-                  "load", "keys", "slowlog", "clients", "events"));
+                  "load", "keys", "slowlog", "clients", "events", "help", "version"));
 }
 
 TEST_F(CommandsTest, ACallThatGrpcCancelsNamesTheMemberThatShutsDown) {

@@ -6,9 +6,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/completion.h"
 #include "admin/cli/global_options.h"
 #include "admin/cli/render.h"
+#include "admin/cli/syntax/completion.h"
 #include "admin/session/choose.h"
 
 namespace slotmesh::admin {
@@ -16,6 +16,7 @@ namespace {
 
 struct CompletionArguments {
   std::string shell;
+  std::string list;
   bool members = false;
 };
 
@@ -39,7 +40,7 @@ int ListMembers(const Invocation& cli) {
 }
 
 int Completion(const Invocation& cli, const CompletionArguments& args) {
-  if (args.members) return ListMembers(cli);
+  if (args.members || args.list == "members") return ListMembers(cli);
   if (args.shell.empty()) {
     return cli.Fail(absl::InvalidArgumentError("name the shell: bash or zsh"));
   }
@@ -59,11 +60,16 @@ std::vector<Subcommand> CompletionCommands() {
       .summary = "Print a shell's completion script: eval \"$(slotmesh completion bash)\"",
       .options = {{.name = "shell",
                    .value = &args->shell,
-                   .help = "bash or zsh",
+                   .help = "The shell",
                    .choices = {"bash", "zsh"}},
+                  {.name = "--list",
+                   .value = &args->list,
+                   .help = "Print names instead, one on each line",
+                   .value_name = "KIND",
+                   .choices = {"members"}},
                   {.name = "--members",
                    .value = &args->members,
-                   .help = "Print the names of the members instead, one on each line"}},
+                   .help = "The same as --list members"}},
       .action = WithArguments(&Completion, args),
       .read_only = true,
   }};

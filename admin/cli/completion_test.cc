@@ -75,7 +75,7 @@ TEST_F(CompletionTest, OffersMembers) {
 TEST_F(CompletionTest, AsksForMembersWithTheTypedConnectionOptions) {
   Complete("--node h : 1 --tls -o json failover --password = '$(false)' --force a");
   EXPECT_EQ(Read("asked"),
-            "completion --members --timeout 1 --node=h:1 --tls --password=$(false)\n");
+            "completion --list members --timeout 1 --node=h:1 --tls --password=$(false)\n");
 }
 
 TEST_F(CompletionTest, MembersAreListedByAddressHostNameAndId) {

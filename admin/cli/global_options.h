@@ -5,13 +5,14 @@
 #include <string>
 #include <vector>
 
-#include "admin/cli/subcommand.h"
+#include "admin/cli/syntax/subcommand.h"
 #include "admin/session/session.h"
 
 namespace slotmesh::admin {
 
 struct GlobalArguments {
   ConnectOptions connect;
+  absl::Duration timeout = connect.timeout();
   std::string profile;
   std::string output = "table";
 };

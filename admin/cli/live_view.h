@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/invocation.h"
-#include "admin/cli/subcommand.h"
+#include "admin/cli/syntax/subcommand.h"
 
 namespace slotmesh::admin {
 

@@ -23,7 +23,9 @@ def _escape(text: str) -> str:
 def _roff(text: str) -> list[str]:
     lines = []
     for line in text.strip().splitlines():
-        if item := _ITEM.fullmatch(line):
+        if line.startswith(("  # ", "  slotmesh ", "  SLOTMESH_")):
+            lines += [".br", _escape(line)]
+        elif item := _ITEM.fullmatch(line):
             lines += [".TP", f"\\fB{_escape(item[1])}\\fR"]
             lines += [_escape(item[2])] if item[2] else []
         elif line.startswith("Usage:") or line.lstrip().startswith("slotmesh-node "):
@@ -38,10 +40,10 @@ def _roff(text: str) -> list[str]:
 def _subcommands(release: Release, *words: str) -> list[str]:
     """A section for each subcommand below `words`."""
     text = _help(release, release.cli, *words)
-    listed = text.partition("\nSubcommands:\n")[2].partition("\n\n")[0]
+    listed = "".join(re.findall(r"[Cc]ommands:\n((?:.+\n)+)", text))
     lines = []
     for name in re.findall(r"^  (\S+)", listed, re.M):
-        own = _help(release, release.cli, *words, name).partition("slotmesh --help shows")[0]
+        own = _help(release, release.cli, *words, name).partition("Run 'slotmesh help'")[0]
         lines += [f".SS {_escape(' '.join((*words, name)))}", *_roff(own)]
         lines += _subcommands(release, *words, name)
     return lines

@@ -4,6 +4,7 @@
 # depends on it.
 _HEADERS = [
     ("member", ("node/member", "node/app")),
+    ("headers", ("admin/cli/syntax",)),
     ("tool", ("admin/service", "admin/session", "admin/cli")),
     ("cluster", ("admin/load", "admin/view", "node/backup", "node/load")),
     ("admin", ("admin",)),

@@ -1,6 +1,7 @@
 """docs/reference/tool.md."""
 
 import re
+import textwrap
 from collections.abc import Iterator
 
 from page_parts import Row, code, link_to_heading, prose, table
@@ -12,53 +13,48 @@ _INTRODUCTION = """\
 slotmesh [OPTIONS] SUBCOMMAND [ARGUMENTS]
 ```
 
-`slotmesh SUBCOMMAND --help` prints the same facts as this page. Every subcommand that changes
+`slotmesh help SUBCOMMAND` prints the same facts as this page. Every subcommand that changes
 something accepts `--yes`. This page lists that option only where the subcommand asks a question."""
-
-# What --help prints after its list of subcommands.
-_FOOTER = re.compile(r"\nSubcommands:\n.*?\n\n+(.*?)\n\nExit codes:\n(.*)", re.DOTALL)
-_PLACEHOLDERS = {int: "N", float: "NUMBER", str: "TEXT", list: "TEXT..."}
-_UNBOUNDED = 10**6  # A bound from here on only keeps nonsense out.
-
-
-def _is_positional(option: Row) -> bool:
-    return not option["names"][0].startswith("-")
-
-
-def _term(option: Row) -> str:
-    if _is_positional(option):
-        name = "|".join(option["choices"]) or option["names"][0].upper()
-        return name + ("..." if isinstance(option["value"], list) else "")
-    value = "|".join(option["choices"]) or _PLACEHOLDERS.get(type(option["value"]), "")
-    return f"{', '.join(option['names'])} {value}".rstrip()
 
 
 def _meaning(option: Row) -> str:
     facts = [prose(option["help"])]
-    if option["range"]:
-        low, high = option["range"]
-        facts.append(f"From {low:g} to {high:g}." if high < _UNBOUNDED else f"At least {low:g}.")
-    if option["shows_default"] and option["value"] not in ("", []):
-        value = option["value"]
-        facts.append(f"Default: `{value:g}`." if type(value) is float else f"Default: `{value}`.")
-    facts += [f"{key.capitalize()} {code(option[key])}." for key in ("needs", "excludes")
+    if "|".join(option["choices"]) not in option["term"]:
+        facts.append(f"One of {', '.join(map(code, option['choices']))}.")
+    if option["bounds"]:
+        facts.append(f"{option['bounds'].capitalize()}.")
+    if option["default"]:
+        facts.append(f"Default: {code(option['default'])}.")
+    facts += [f"{key.capitalize()} {code(option[key])}." for key in ("needs", "excludes", "also")
               if option[key]]
     return " ".join(facts)
 
 
 def _options(command: Row) -> list[str]:
-    # An option without a value to store is accepted and ignored.
-    options = [option for option in command["options"] if option["value"] is not None]
-    rows = [(code(_term(option)), _meaning(option)) for option in options if option["help"]]
+    rows = [(code(option["term"]), _meaning(option))
+            for option in command["options"] if option["help"] and not option["ignored"]]
     return [table(["Argument", "Meaning"], rows)] if rows else []
 
 
 def _usage(name: str, command: Row) -> str:
     words = [
-        _term(option) if option["required"] else f"[{_term(option)}]"
-        for option in command["options"] if option["required"] or _is_positional(option)
+        option["term"] if option["required"] else f"[{option['term']}]"
+        for option in command["options"] if option["required"] or option["positional"]
     ]
-    return f"```\n{' '.join(['slotmesh', name, *words])}\n```"
+    examples = "".join(f"\n# {purpose}\nslotmesh {line}\n" for purpose, line in command["examples"])
+    return f"```\n{' '.join(['slotmesh', name, *words])}\n{examples}```"
+
+
+def _remarks(text: str) -> Iterator[str]:
+    """A section for each list in the help's remarks."""
+    for part in text.strip().split("\n\n"):
+        heading, _, body = part.partition(":\n")
+        rows = [(code(term), prose(rest)) for term, rest in re.findall(r"(\S+)  +(.*)", body)]
+        yield f"## {heading}"
+        if rows:
+            yield table(["Value", "Meaning"], rows)
+        else:
+            yield re.sub(r"SLOTMESH_\w+", r"`\g<0>`", textwrap.dedent(body))
 
 
 def _sections(parent: Row, path: tuple[str, ...] = ()) -> Iterator[str]:
@@ -73,17 +69,14 @@ def _sections(parent: Row, path: tuple[str, ...] = ()) -> Iterator[str]:
 
 
 def blocks(tool: Row) -> list[str]:
-    ((remarks, exit_codes),) = _FOOTER.findall(tool["help"])
-    overview = [(link_to_heading(command["name"]), prose(command["summary"]))
+    overview = [(command["group"], link_to_heading(command["name"]), prose(command["summary"]))
                 for command in tool["subcommands"]]
     return [
         _INTRODUCTION,
-        table(["Subcommand", "Purpose"], overview),
+        table(["Task", "Subcommand", "Purpose"], overview),
         "## Options of all subcommands",
         *_options(tool),
-        re.sub(r"SLOTMESH_\w+|--[\w-]+", r"`\g<0>`", remarks),
-        "## Exit codes",
-        table(["Code", "Meaning"], re.findall(r"(\d+) +(.*)", exit_codes)),
+        *_remarks(tool["remarks"]),
         "## Subcommands",
         *_sections(tool),
     ]

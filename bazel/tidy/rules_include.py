@@ -95,6 +95,7 @@ LAYERS = (
     "admin/session",
     "admin/restore",
     "admin/backup",
+    "admin/cli/syntax",
     "admin/cli",
     "admin/cli/backup",
     "admin/cli/load",
@@ -116,7 +117,7 @@ _LIBRARIES = (
     ("Asio and Beast", r"boost/(?:asio|beast)|asio",
      ("*/net", "node/cluster/driver", "admin/http", "node/member", "node/app")),
     ("prometheus-cpp", r"prometheus/", ("admin/monitoring",)),
-    ("CLI11", r"CLI/", ("admin/cli",)),
+    ("CLI11", r"CLI/", ("admin/cli/syntax",)),
     ("Highway", r"hwy/", ("node/simd",)),
     ("Lua", r"lua|.*/lua", ("functions/lua",)),
 )

@@ -140,19 +140,16 @@ def _options(program: str, *command: str) -> typing.Iterator[str]:
     """What --help says of a program and its subcommands."""
     text = run([program, *command, "--help"])
     title = " ".join([os.path.basename(program), *command])
-    part = ""
-    for line in text.splitlines():
-        if re.fullmatch(r"\w[\w ]*:", line):
-            part = line
-            continue
-        match = re.match(r"  (\S+)", line)
-        if not match:
-            continue
-        if part == "Subcommands:":
-            yield f"{title} {match.group(1)}"
-            yield from _options(program, *command, match.group(1))
-        elif part in ("Options:", "Positionals:"):
-            yield from (f"{title} {name}" for name in match.group(1).split(","))
+    for heading, items in re.findall(r"^(\w[\w ]*):\n((?:.+\n)+)", text, re.MULTILINE):
+        kind = heading.split()[-1].lower()
+        terms = re.findall(r"^  ([\w-]+(?:, [\w-]+)*)", items, re.MULTILINE)
+        if kind in ("commands", "arguments", "options"):
+            names = [name for term in terms for name in term.lower().split(", ")]
+            old_names = re.findall(r"also (--[\w-]+)\)", items)
+            yield from (f"{title} {name}" for name in names + old_names)
+        if kind == "commands":
+            for name in terms:
+                yield from _options(program, *command, name)
 
 
 def _routes(node: Node, known: typing.Iterable[str]) -> typing.Iterator[str]:

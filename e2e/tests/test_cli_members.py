@@ -203,7 +203,7 @@ class OwnClusterTest(CliTest):
 class JsonTest(CliTest):
     def subcommands(self, *path):
         """The commands that --help lists, such as "status" and "dev up"."""
-        listed = self.cli(*path, "--help").stdout.partition("Subcommands:\n")[2].split("\n\n")[0]
+        listed = "".join(re.findall(r"[Cc]ommands:\n((?:.+\n)+)", self.cli(*path, "--help").stdout))
         names = re.findall(r"^  (\S+)", listed, re.MULTILINE)
         inner = {leaf for name in names for leaf in self.subcommands(*path, name)}
         return inner if inner and path != ("modules",) else inner | {" ".join(path)}
@@ -229,6 +229,8 @@ class JsonTest(CliTest):
         self.succeeds("keys", "--big")
         self.succeeds("logs", "--lines", 1)
         self.succeeds("completion", "bash")
+        self.succeeds("help")
+        self.succeeds("version")
         self.succeeds("call", second.port, "PING")
         self.run_functions()
         self.run_databases(second)

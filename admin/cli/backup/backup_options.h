@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "admin/backup/target_access.h"
-#include "admin/cli/subcommand.h"
+#include "admin/cli/syntax/subcommand.h"
 
 namespace slotmesh::admin {
 

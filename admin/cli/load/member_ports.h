@@ -14,7 +14,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "admin/cli/invocation.h"
-#include "admin/cli/subcommand.h"
+#include "admin/cli/syntax/subcommand.h"
 #include "admin/load/reports.h"
 #include "admin/view/json_output.h"
 

@@ -9,9 +9,10 @@
 #include <variant>
 #include <vector>
 
-#include "admin/cli/cli.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/global_options.h"
+#include "admin/cli/syntax/help.h"
+#include "admin/cli/syntax/option_value.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -19,13 +20,15 @@ namespace {
 using Json = nlohmann::json;
 
 Json OptionRow(const Option& option) {
-  const auto initial = [](const auto* value) { return value == nullptr ? Json() : Json(*value); };
-  return {{"names", option.names()},
+  constexpr double kUnbounded = 1e6;  // A bound from here on only keeps nonsense out.
+  return {{"term", OptionTerm(option)},
           {"help", option.help},
-          {"value", std::visit(initial, option.value)},
-          {"shows_default", option.shows_default},
+          {"positional", option.is_positional()},
+          {"ignored", option.is_flag() && std::get<bool*>(option.value) == nullptr},
+          {"default", option.shows_default ? ValueText(option) : ""},
           {"required", option.required},
-          {"range", option.range ? Json{option.range->min, option.range->max} : Json()},
+          {"bounds", option.range && option.range->max < kUnbounded ? BoundsText(option) : ""},
+          {"also", option.old_name},
           {"choices", option.choices},
           {"needs", option.needs},
           {"excludes", option.excludes}};
@@ -34,9 +37,14 @@ Json OptionRow(const Option& option) {
 Json SubcommandRow(const Subcommand& command) {
   Json row = {{"name", command.name},
               {"summary", command.summary},
+              {"group", command.group},
+              {"remarks", command.remarks},
+              {"examples", Json::array()},
               {"options", Json::array()},
               {"runs", command.action != nullptr},
               {"subcommands", Json::array()}};
+  for (const Example& example : command.examples)
+    row["examples"].push_back(Json::array({example.purpose, example.arguments}));
   for (const Option& option : command.options) row["options"].push_back(OptionRow(option));
   for (const Subcommand& inner : command.subcommands) {
     row["subcommands"].push_back(SubcommandRow(inner));
@@ -44,22 +52,13 @@ Json SubcommandRow(const Subcommand& command) {
   return row;
 }
 
-int PrintSubcommands() {
-  std::string help;
+void PrintSubcommands() {
   // The defaults in the text must not name the builder's home folder.
   const auto getenv = [](const char* name) -> std::optional<std::string> {
     return std::string_view(name) == "HOME" ? std::optional("~") : std::nullopt;
   };
-  const CliEnvironment environment{.out = [&help](const std::string& text) { help += text; },
-                                   .getenv = getenv};
-  const int code = RunCli({"--help"}, environment);
   GlobalArguments global;
-  Json tool = SubcommandRow({.name = "slotmesh",
-                             .options = GlobalOptions(&global),
-                             .subcommands = AllCommands(environment)});
-  tool["help"] = help;
-  std::cout << tool;
-  return code;
+  std::cout << SubcommandRow(ToolCommand(&global, {.getenv = getenv}));
 }
 
 }  // namespace
@@ -67,7 +66,8 @@ int PrintSubcommands() {
 
 int main() {
   try {
-    return slotmesh::admin::PrintSubcommands();
+    slotmesh::admin::PrintSubcommands();
+    return 0;
   } catch (const std::exception& error) {
     std::cerr << error.what() << "\n";
     return 1;

@@ -1,9 +1,10 @@
 // The declaration of one `slotmesh` subcommand: its name, its options and its action.
 //
-// Declarations are plain data. Only cli.cc includes the argument parser, which is slow to compile.
-#ifndef SLOTMESH_ADMIN_CLI_SUBCOMMAND_H_
-#define SLOTMESH_ADMIN_CLI_SUBCOMMAND_H_
+// Declarations are plain data. Only parser.cc includes CLI11, which is slow to compile.
+#ifndef SLOTMESH_ADMIN_CLI_SYNTAX_SUBCOMMAND_H_
+#define SLOTMESH_ADMIN_CLI_SYNTAX_SUBCOMMAND_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -14,12 +15,23 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
-#include "admin/cli/invocation.h"
+#include "absl/time/time.h"
 
 namespace slotmesh::admin {
 
-// The kind of value that a shell's completion offers for an option.
-enum class Completes : uint8_t { kNothing, kFile, kDirectory, kMember };
+struct Invocation;
+
+// What an option's value names. The help and a shell's completion follow from it.
+enum class Completes : uint8_t {
+  kNothing,
+  kFile,
+  kDirectory,
+  kMember,
+  kAddress,  // A node that is not a member yet.
+  kUser,
+  kSetting,
+  kProfile,
+};
 
 struct Option {
   struct Range {
@@ -27,20 +39,23 @@ struct Option {
     double max = 0;  // Inclusive.
   };
 
-  std::string name;  // "--lines", "-f,--follow", or "member" for a positional argument.
+  std::string name;  // "--count", "-f,--follow", or "member" for a positional argument.
   // Where the parser stores the value. A bool makes the option a flag. A null bool, the default,
   // makes it a flag that is accepted and ignored.
-  std::variant<bool*, int*, double*, std::string*, std::vector<std::string>*> value;
+  std::variant<bool*, int*, double*, absl::Duration*, std::string*, std::vector<std::string>*>
+      value;
   std::string help;
+  std::string value_name;  // The value's placeholder in the help. Empty: derived from its kind.
+  std::string old_name;    // A released spelling that stays accepted.
   bool required = false;
-  std::optional<Range> range;        // For numbers.
+  std::optional<Range> range;        // For numbers, and for durations in seconds.
   bool non_negative = false;         // For numbers.
   bool non_empty = false;            // For strings, where an unset shell variable would do harm.
   bool shows_default = false;        // The help shows the initial value.
   bool comma_separated = false;      // For lists: "a,b" is two values.
   bool one_value_each = false;       // For lists: each occurrence of the option takes one value.
-  std::string needs;                 // An earlier option that must be given with this one.
-  std::string excludes;              // An earlier option that must not be given with this one.
+  std::string needs;                 // Another option that must be given with this one.
+  std::string excludes;              // Another option that must not be given with this one.
   std::vector<std::string> choices;  // For strings: the only values that are accepted.
   Completes completes = Completes::kNothing;
   // For a list that is the last option and the second positional argument: its words reach the
@@ -49,6 +64,17 @@ struct Option {
 
   std::vector<std::string> names() const { return absl::StrSplit(name, ','); }
   bool is_flag() const { return std::holds_alternative<bool*>(value); }
+  bool is_list() const { return std::holds_alternative<std::vector<std::string>*>(value); }
+  bool is_positional() const { return !name.starts_with('-'); }
+  // names() and the old name.
+  std::vector<std::string> spellings() const {
+    return absl::StrSplit(name + "," + old_name, ',', absl::SkipEmpty());
+  }
+};
+
+struct Example {
+  std::string purpose;
+  std::string arguments;  // What follows the program's name, as typed in a shell.
 };
 
 // Prints the subcommand's result and returns its ExitCode.
@@ -59,11 +85,24 @@ using Action = std::function<int(const Invocation&)>;
 struct Subcommand {
   std::string name;
   std::string summary;
+  std::vector<Example> examples;
   std::vector<Option> options;
   Action action;
   std::vector<Subcommand> subcommands;
   bool read_only = false;  // It changes nothing. All other subcommands accept --yes.
+  bool offline = false;    // It ignores profiles and variables, so it works while those are wrong.
+  std::string group;       // The task under which its parent's help lists it.
+  std::string remarks;     // The help prints these lines after the options.
+
+  // Null if there is no such subcommand directly below this one.
+  const Subcommand* Find(const std::string& inner) const {
+    const auto found = std::ranges::find(subcommands, inner, &Subcommand::name);
+    return found == subcommands.end() ? nullptr : &*found;
+  }
 };
+
+// The program's declaration, and then each nested subcommand down to one of them. Never empty.
+using CommandPath = std::vector<const Subcommand*>;
 
 // Returns an action that calls `run` with the parsed `arguments`. The action keeps `arguments`
 // alive, so the options of the same subcommand may point into it.
@@ -77,4 +116,4 @@ Action WithArguments(int (*run)(const Invocation&, const Arguments&),
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_CLI_SUBCOMMAND_H_
+#endif  // SLOTMESH_ADMIN_CLI_SYNTAX_SUBCOMMAND_H_

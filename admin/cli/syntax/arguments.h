@@ -3,13 +3,13 @@
 // The pass finds the output format, so that the parser's own errors can be JSON. It also sets aside
 // the words of a client command: the parser would take "-inf" for an option and split "[1,2]".
 // Pure functions.
-#ifndef SLOTMESH_ADMIN_CLI_ARGUMENTS_H_
-#define SLOTMESH_ADMIN_CLI_ARGUMENTS_H_
+#ifndef SLOTMESH_ADMIN_CLI_SYNTAX_ARGUMENTS_H_
+#define SLOTMESH_ADMIN_CLI_SYNTAX_ARGUMENTS_H_
 
 #include <string>
 #include <vector>
 
-#include "admin/cli/subcommand.h"
+#include "admin/cli/syntax/subcommand.h"
 
 namespace slotmesh::admin {
 
@@ -20,11 +20,9 @@ struct ScannedArguments {
   bool json = false;
 };
 
-// The result points into `commands`.
-ScannedArguments ScanArguments(const std::vector<std::string>& arguments,
-                               const std::vector<Option>& global_options,
-                               const std::vector<Subcommand>& commands);
+// The result points into `tool`.
+ScannedArguments ScanArguments(const std::vector<std::string>& arguments, const Subcommand& tool);
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_CLI_ARGUMENTS_H_
+#endif  // SLOTMESH_ADMIN_CLI_SYNTAX_ARGUMENTS_H_

@@ -1,14 +1,14 @@
 // Writes the completion script for a shell from the declarations of the subcommands.
 //
-// The script completes subcommands, options, fixed values and file names by itself. For members it
-// runs `slotmesh completion --members` with the connection options typed so far. Pure functions.
-#ifndef SLOTMESH_ADMIN_CLI_COMPLETION_H_
-#define SLOTMESH_ADMIN_CLI_COMPLETION_H_
+// The script completes subcommands, options, fixed values and file names by itself. For other names
+// it runs `slotmesh completion --list` with the connection options typed so far. Pure functions.
+#ifndef SLOTMESH_ADMIN_CLI_SYNTAX_COMPLETION_H_
+#define SLOTMESH_ADMIN_CLI_SYNTAX_COMPLETION_H_
 
 #include <string>
 #include <vector>
 
-#include "admin/cli/subcommand.h"
+#include "admin/cli/syntax/subcommand.h"
 
 namespace slotmesh::admin {
 
@@ -18,4 +18,4 @@ std::string CompletionScript(const std::vector<Option>& global_options,
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_CLI_COMPLETION_H_
+#endif  // SLOTMESH_ADMIN_CLI_SYNTAX_COMPLETION_H_

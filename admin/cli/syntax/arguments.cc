@@ -1,4 +1,4 @@
-#include "admin/cli/arguments.h"
+#include "admin/cli/syntax/arguments.h"
 
 #include <algorithm>
 
@@ -9,7 +9,7 @@ namespace {
 
 bool TakesValue(const std::vector<Option>& options, const std::string& word) {
   return std::any_of(options.begin(), options.end(), [&](const Option& option) {
-    const std::vector<std::string> names = option.names();
+    const std::vector<std::string> names = option.spellings();
     return !option.is_flag() && std::find(names.begin(), names.end(), word) != names.end();
   });
 }
@@ -20,18 +20,11 @@ bool IsOption(const std::string& word) {
   return word == "-h" || word == "-o" || word == "-ojson" || word == "-otable";
 }
 
-const Subcommand* FindSubcommand(const std::vector<Subcommand>& commands, const std::string& name) {
-  const auto found = std::ranges::find(commands, name, &Subcommand::name);
-  return found == commands.end() ? nullptr : &*found;
-}
-
 }  // namespace
 
-ScannedArguments ScanArguments(const std::vector<std::string>& arguments,
-                               const std::vector<Option>& global_options,
-                               const std::vector<Subcommand>& commands) {
+ScannedArguments ScanArguments(const std::vector<std::string>& arguments, const Subcommand& tool) {
   ScannedArguments scanned;
-  const Subcommand* command = nullptr;  // The innermost one so far.
+  const Subcommand* command = &tool;  // The innermost one so far.
   int positionals = 0;  // Of that subcommand. The first one precedes the verbatim words.
   bool options_ended = false;
   for (size_t i = 0; i < arguments.size(); ++i) {
@@ -43,7 +36,7 @@ ScannedArguments ScanArguments(const std::vector<std::string>& arguments,
       scanned.for_parser.push_back(word);
       scanned.json = scanned.json || word == "-ojson" || word == "--output=json";
       const bool takes_value =
-          TakesValue(global_options, word) ||
+          TakesValue(tool.options, word) ||
           (scanned.verbatim_option != nullptr && TakesValue(command->options, word));
       if (!takes_value || ++i == arguments.size()) continue;
       scanned.for_parser.push_back(arguments[i]);
@@ -53,8 +46,7 @@ ScannedArguments ScanArguments(const std::vector<std::string>& arguments,
       scanned.for_parser.emplace_back("word");
     } else {
       scanned.for_parser.push_back(word);
-      const Subcommand* const inner =
-          FindSubcommand(command == nullptr ? commands : command->subcommands, word);
+      const Subcommand* const inner = command->Find(word);
       if (inner == nullptr) continue;
       command = inner;
       if (!inner->options.empty() && inner->options.back().verbatim)

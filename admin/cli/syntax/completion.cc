@@ -1,4 +1,4 @@
-#include "admin/cli/completion.h"
+#include "admin/cli/syntax/completion.h"
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -47,6 +47,8 @@ _slotmesh_read() {
     elif [[ "$word" == -* ]]; then
       _slotmesh_takes "$command/$word"
       if [ -n "$takes" ]; then option="$word"; continue; fi
+    elif [ "$command/$word" = /help ]; then
+      continue
     elif _slotmesh_words "${command:+$command }$word"; then
       command="${command:+$command }$word"
     else
@@ -77,10 +79,11 @@ _slotmesh() {
     _slotmesh_words "$command"
     takes="words $words @GLOBAL@"
   fi
-  if [ "$takes" = member ]; then
+  if [[ "$takes" == list* ]]; then
     if [[ "$current" == *,* ]]; then before="$before${current%,*}," current="${current##*,}"; fi
     local program="${COMP_WORDS[0]/#\~/$HOME}"
-    takes="words $("$program" completion --members --timeout 1 "${connect[@]}" 2>/dev/null)"
+    words="$("$program" completion --list "${takes#list }" --timeout 1 "${connect[@]}" 2>/dev/null)"
+    takes="words $words"
   fi
   while IFS= read -r line; do
     [ -n "$line" ] || continue
@@ -115,7 +118,14 @@ std::string KindOf(const Option& option) {
     case Completes::kDirectory:
       return "directory";
     case Completes::kMember:
-      return "member";
+      return "list members";
+    case Completes::kUser:
+      return "list users";
+    case Completes::kSetting:
+      return "list settings";
+    case Completes::kProfile:
+      return "list profiles";
+    case Completes::kAddress:
     case Completes::kNothing:
       break;
   }
@@ -128,10 +138,11 @@ std::vector<std::string> AddOptions(const std::vector<Option>& options, const st
   std::vector<std::string> long_names;
   int position = 0;
   for (const Option& option : options) {
-    for (const std::string& name : option.names()) {
-      if (name.starts_with("--")) long_names.push_back(name);
+    for (const std::string& name : option.spellings()) {
+      if (name.starts_with("--") && name != option.old_name) long_names.push_back(name);
       if (option.is_flag()) continue;
-      const std::string key = name.starts_with('-') ? name : absl::StrCat(position++);
+      std::string key = name;
+      if (option.is_positional()) key = option.is_list() ? "[0-9]*" : absl::StrCat(position++);
       absl::StrAppend(&cases->takes, "    ", command, "/", key, ") takes=\"", KindOf(option),
                       "\" ;;\n");
     }
