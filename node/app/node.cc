@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "admin/monitoring/health_text.h"
-#include "boost/asio/post.hpp"
 #include "node/app/certificate_login.h"
 #include "node/app/config_check.h"
 #include "node/app/connection_log.h"
@@ -132,7 +131,7 @@ absl::Status Node::Parts::StartCluster() {
        .load = load,
        .functions = functions,
        .modules = modules,
-       .urgent = urgent,
+       .executor = executor,
        .seed = random(),
        .check_restart = env.check_restart,
        .restart =
@@ -209,7 +208,7 @@ absl::Status Node::Parts::StartHttp() {
     log.Warning(StrCat("No metrics page: its port would be ", port, "; set http-port"));
     return absl::OkStatus();
   }
-  admin::HttpOwner owner{.post = [this](UrgentTasks::Task task) { urgent.Post(std::move(task)); }};
+  admin::HttpOwner owner{.post = std::bind_front(&EngineExecutor::PostUrgent, &executor)};
   for (const char* const probe : {"/healthz", "/readyz"})
     owner.late[probe] = [](const admin::HttpRequest&) { return BusyProbe(); };
   owner.direct["/livez"] = [this](const admin::HttpRequest&) { return LivenessProbe(pulse); };
@@ -259,8 +258,7 @@ void Node::Parts::SetLimits() {
       [this] { return snapshots.buffers().ExemptBytes([this] { gauge.Refresh(); }); });
   memory_limit.set_pending_frees([this] { return reclaimer.pending(); });
   memory_limit.set_wake([this] {
-    boost::asio::post(io, [this] {
-      dispatcher.BeginTurn();
+    executor.Post([this] {
       memory_limit.Continue();
       dispatcher.ServeReadyKeys();
     });
@@ -285,11 +283,10 @@ void Node::Parts::BeginLoading() {
 }
 
 void Node::Parts::StepLoading() {
-  server.BeginTurn();
   const absl::StatusOr<bool> done = data_files.StepLoading();
   if (!done.ok()) return FailLoading(done.status());
   if (*done) return EndLoading(/*had_files=*/true);
-  boost::asio::post(io, [this] { StepLoading(); });
+  executor.Post([this] { StepLoading(); });
 }
 
 void Node::Parts::FailLoading(const absl::Status& status) {
@@ -336,7 +333,7 @@ std::string_view Node::Parts::Condition() const {
 
 void Node::Parts::HandleSignals() {
   signals.Watch(
-      {.on_signal = [this](int signal) { boost::asio::post(io, [this, signal] { Stop(signal); }); },
+      {.on_signal = [this](int signal) { executor.Post([this, signal] { Stop(signal); }); },
        .on_insisting =
            [this] {
              log.Warning("You insist... exiting now.");
@@ -354,7 +351,7 @@ absl::Status Node::Parts::StartIoThreads() {
 void Node::Parts::ServeOthers() {
   server.ServeOthers();
   if (cluster != nullptr) cluster->TickWhileBusy();
-  urgent.Run();
+  executor.RunUrgent();
   ReportProgress();
 }
 
@@ -437,7 +434,7 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   parts->keyspace.set_reclaimer(&parts->reclaimer);
   parts->notifier.set_listener(&parts->keyspace_events);
   parts->messages.tracking.set_wake([parts = parts.get()] {
-    boost::asio::post(parts->io, [parts] { parts->messages.tracking.SendWaiting(); });
+    parts->executor.Post([parts] { parts->messages.tracking.SendWaiting(); });
   });
   parts->messages.tracking.set_discard([parts = parts.get()](std::shared_ptr<void> garbage) {
     parts->reclaimer.TakeOther(std::move(garbage));

@@ -62,7 +62,7 @@ Node::Parts::Parts(const Environment& environment)
                  .refusal = disk_refusal,
                  .functions = function_texts,
                  .log = log,
-                 .post = Poster(),
+                 .post = executor.poster(),
                  .post_after = Delayer(),
                  .create =
                      [this](const std::string& path) {
@@ -78,7 +78,7 @@ Node::Parts::Parts(const Environment& environment)
                  .refusal = disk_refusal,
                  .functions = function_texts,
                  .log = log,
-                 .post = Poster(),
+                 .post = executor.poster(),
                  .post_after = Delayer(),
                  .slot_commands = &slot_commands,
                  .report_progress = [this] { ReportProgress(); },
@@ -100,7 +100,7 @@ Node::Parts::Parts(const Environment& environment)
                    .network = peer_connections,
                    .log = log,
                    .data = data_files,
-                   .post = Poster(),
+                   .post = executor.poster(),
                    .post_after = Delayer(),
                    .port =
                        [this] {
@@ -117,7 +117,7 @@ Node::Parts::Parts(const Environment& environment)
                          env.on_role(is_replica);
                        },
                    .slot_commands = &slot_commands}),
-      backups({.snapshots = {.save = {engine, snapshots, Poster(), Delayer()},
+      backups({.snapshots = {.save = {engine, snapshots, executor.poster(), Delayer()},
                              .notes = [this] { return data_files.NotesOfNow(); }},
                .replication = replication,
                .clients = clients,
@@ -179,7 +179,7 @@ Node::Parts::Parts(const Environment& environment)
                .settings = environment.settings,
                .persistence = data_files,
                .log = log,
-               .post = Poster(),
+               .post = executor.poster(),
                .post_after = Delayer(),
                .version = std::string(kVersion),
                .descriptors = &module_descriptors,
@@ -195,7 +195,7 @@ Node::Parts::Parts(const Environment& environment)
                .functions = &functions},
               modules::WholeApi()),
       defragmentation(io, engine, modules.defragmenter()),
-      console({engine, server_family, load, Poster(), [this] {
+      console({engine, server_family, load, executor.poster(), [this] {
                  return cluster == nullptr ? std::nullopt : std::optional(cluster->BuildView());
                }}) {}
 

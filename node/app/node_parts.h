@@ -11,7 +11,6 @@
 
 #include "admin/http/http_server.h"
 #include "boost/asio/io_context.hpp"
-#include "boost/asio/post.hpp"
 #include "boost/asio/steady_timer.hpp"
 #include "functions/functions.h"
 #include "modules/modules.h"
@@ -46,7 +45,7 @@
 #include "node/keyspace/reclaimers.h"
 #include "node/load/load_reports.h"
 #include "node/member/cluster_node.h"
-#include "node/member/urgent_tasks.h"
+#include "node/member/engine_executor.h"
 #include "node/net/migrate_connections.h"
 #include "node/net/peer_connections.h"
 #include "node/net/server.h"
@@ -64,7 +63,6 @@
 #include "node/snapshot/snapshots.h"
 #include "node/stats/memory.h"
 #include "node/tls/tls.h"
-#include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
 
@@ -76,11 +74,7 @@ struct Node::Parts {
 
   const Config& config() const { return env.settings.config(); }
 
-  // For work on the engine thread, from any thread.
-  TaskPoster Poster() {
-    return [this](std::function<void()> task) { boost::asio::post(io, std::move(task)); };
-  }
-  // The same after a while, on the engine thread.
+  // Runs a task after a delay. Engine thread.
   std::function<void(std::chrono::nanoseconds, std::function<void()>)> Delayer() {
     return [this](std::chrono::nanoseconds time, std::function<void()> task) {
       auto timer = std::make_shared<boost::asio::steady_timer>(io, time);
@@ -120,7 +114,7 @@ struct Node::Parts {
   LogRing log;
   int64_t start_micros;
   boost::asio::io_context io;
-  UrgentTasks urgent{Poster()};
+  EngineExecutor executor{io, [this] { ReadClock(engine); }};
   std::mt19937_64 random;
   Registry registry;
   Keyspace keyspace;

@@ -5,7 +5,10 @@ load("//bazel:optimisation.bzl", "COLD", "HOT")
 cc_folder(
     name = "member",
     optimise = COLD,
-    levels = {"member_role.cc": HOT},
+    levels = {
+        "engine_executor.cc": HOT,
+        "member_role.cc": HOT,
+    },
     deps = [
         "//admin/declared",
         "//admin/diagnosis",

@@ -8,7 +8,6 @@
 
 #include "absl/types/span.h"
 #include "admin/rpc/peer_calls.h"
-#include "boost/asio/post.hpp"
 #include "functions/engine/flags.h"
 #include "node/cluster/commands/cluster_failover.h"
 #include "node/cluster/commands/cluster_migrations.h"
@@ -19,7 +18,6 @@
 #include "node/member/accept_empty.h"
 #include "node/member/admin_requests.h"
 #include "node/member/database_changes.h"
-#include "node/member/engine_waits.h"
 #include "node/member/holdings.h"
 #include "node/member/library_states.h"
 #include "node/member/used_bytes.h"
@@ -31,8 +29,6 @@ namespace {
 
 using admin::MoveState;
 
-constexpr absl::Duration kAnswerMax = absl::Seconds(10);
-constexpr char kEngineLate[] = "the node's engine is busy and did not answer in time";
 // How long accept-empty waits on a node that has just started and has not heard its replicas yet.
 constexpr absl::Duration kReportsWait = absl::Seconds(3);
 constexpr absl::Duration kPoll = absl::Milliseconds(20);
@@ -49,17 +45,11 @@ class Admin : public ClusterAdmin {
  public:
   explicit Admin(const Environment& env) : env_(env), random_(env.seed) {}
 
-  void Stop() override { waits_.Stop(); }
-  void SetFamily(const ClusterFamily* family) override {
-    family_ = family;
-    state_ = family->state;
-  }
   void SetLibraries(const functions::Functions* functions,
                     functions::ClusterLibraries* shared) override {
     functions_ = functions;
     shared_libraries_ = shared;
   }
-  void SetModules(const modules::Modules& modules) override { modules_ = &modules; }
 
   absl::StatusOr<admin::ClusterView> View() override;
   absl::Status Meet(const std::string& host, uint16_t port, uint16_t bus_port,
@@ -111,9 +101,8 @@ class Admin : public ClusterAdmin {
   }
   absl::StatusOr<admin::DataSizes> SizesOf(const slots::NodeId& node) override;
   absl::StatusOr<admin::MemberAnswers> AskAboutLoad(const admin::LoadQuestion& question) override {
-    return Await<absl::StatusOr<admin::MemberAnswers>>(
-        [this, question](ClusterState&, const auto& done) { env_.load.AskAll(question, done); },
-        kAnswerMax, kEngineLate);
+    return env_.executor.Await<absl::StatusOr<admin::MemberAnswers>>(
+        [this, question](const auto& done) { env_.load.AskAll(question, done); });
   }
   std::shared_ptr<const void> Explain(admin::CauseScope scope, const std::string& cause,
                                       const admin::Actor&) override {
@@ -127,17 +116,14 @@ class Admin : public ClusterAdmin {
   std::vector<admin::LogEntry> Logs(uint64_t after, size_t limit) override;
 
  private:
-  // Runs `begin` on the engine thread, and waits until it calls back with a result. After
-  // `timeout`, returns DEADLINE_EXCEEDED with the text `late`.
-  template <typename Result>
-  Result Await(std::function<void(ClusterState&, EngineWaits::Callback<Result>)> begin,
-               absl::Duration timeout, const char* late);
   // Runs `ask` on the engine thread and waits for its result. After a timeout the caller returns,
   // and `ask` still runs later. Every function that is passed to the helpers here must therefore
   // own what it captures, except for `this`.
   template <typename T>
-  absl::StatusOr<T> OnEngine(std::function<absl::StatusOr<T>(ClusterState&)> ask);
-  absl::Status RunOnEngine(std::function<absl::Status(ClusterState&)> run);
+  absl::StatusOr<T> OnEngine(std::function<absl::StatusOr<T>(ClusterState&)> ask) {
+    return env_.executor.Call<absl::StatusOr<T>>(
+        [this, ask = std::move(ask)] { return ask(*env_.family.state); });
+  }
   // Begins on the engine thread what is decided later, and waits for that.
   using Begin = std::function<void(ClusterState&, ControlLink::Done)>;
   absl::Status AwaitDecision(Begin begin, absl::Duration timeout);
@@ -164,13 +150,9 @@ class Admin : public ClusterAdmin {
   std::optional<uint64_t> ReportedKeys(const slots::NodeId& node) const;  // Engine thread.
 
   Environment env_;
-  EngineWaits waits_;
   // Engine thread, all of these.
-  const ClusterFamily* family_ = nullptr;
-  ClusterState* state_ = nullptr;
   const functions::Functions* functions_ = nullptr;
   functions::ClusterLibraries* shared_libraries_ = nullptr;
-  const modules::Modules* modules_ = nullptr;
   std::mt19937_64 random_;  // Engine thread.
 };
 
@@ -183,41 +165,11 @@ ControlLink::Done AfterAll(size_t calls, ControlLink::Done done) {
   };
 }
 
-template <typename Result>
-Result Admin::Await(std::function<void(ClusterState&, EngineWaits::Callback<Result>)> begin,
-                    absl::Duration timeout, const char* late) {
-  const auto post = [&](EngineWaits::Callback<Result> done) {
-    boost::asio::post(env_.io, [this, begin = std::move(begin), done = std::move(done)] {
-      if (state_ == nullptr) return done(absl::UnavailableError("the node is still starting"));
-      begin(*state_, done);
-    });
-  };
-  std::optional<Result> result = waits_.Await<Result>(post, timeout);
-  if (result.has_value()) return *std::move(result);
-  if (waits_.stopped()) return absl::UnavailableError("the node is stopping");
-  return absl::DeadlineExceededError(late);
-}
-
-template <typename T>
-absl::StatusOr<T> Admin::OnEngine(std::function<absl::StatusOr<T>(ClusterState&)> ask) {
-  return Await<absl::StatusOr<T>>(
-      [ask = std::move(ask)](ClusterState& state, const auto& done) { done(ask(state)); },
-      kAnswerMax, kEngineLate);
-}
-
-absl::Status Admin::RunOnEngine(std::function<absl::Status(ClusterState&)> run) {
-  return OnEngine<bool>([run = std::move(run)](ClusterState& state) -> absl::StatusOr<bool> {
-           const absl::Status status = run(state);
-           if (!status.ok()) return status;
-           return true;
-         })
-      .status();
-}
-
 absl::Status Admin::AwaitDecision(Begin begin, absl::Duration timeout) {
-  return Await<absl::Status>(
-      std::move(begin), timeout,
-      "the cluster did not decide in time: is a majority of the voters up? It may still happen");
+  return env_.executor.Await<absl::Status>(
+      [this, begin = std::move(begin)](const auto& done) { begin(*env_.family.state, done); },
+      {timeout,
+       "the cluster did not decide in time: is a majority of the voters up? It may still happen"});
 }
 
 absl::Status Admin::ProposeAll(absl::Span<const MakeChange> makers, absl::Duration timeout) {
@@ -252,8 +204,8 @@ absl::Status Admin::Meet(const std::string& host, uint16_t port, uint16_t bus_po
   if (!ip.ok()) return ip.status();
   Clock& clock = env_.engine.clock;  // Any thread may read it.
   const int64_t deadline_ns = clock.MonotonicNanos() + absl::ToInt64Nanoseconds(timeout);
-  absl::Status asked = RunOnEngine([ip = *ip, port, bus_port](ClusterState& state) {
-    return state.link().Meet(ip, port, bus_port);
+  absl::Status asked = env_.executor.Call<absl::Status>([this, ip = *ip, port, bus_port] {
+    return env_.family.state->link().Meet(ip, port, bus_port);
   });
   if (!asked.ok()) return asked;
   while (clock.MonotonicNanos() < deadline_ns) {
@@ -340,7 +292,7 @@ absl::StatusOr<admin::MoveTotals> Admin::TotalsOf(const std::string& id,
   if (other->has_value()) return admin::AskMoveTotals(env_.auth, **other, id);
   return OnEngine<admin::MoveTotals>(
       [this, plan = *plan](ClusterState&) -> absl::StatusOr<admin::MoveTotals> {
-        const MigrationRecord* record = family_->migrations->Find(plan);
+        const MigrationRecord* record = env_.family.migrations->Find(plan);
         if (record == nullptr) return UnknownMove(plan.ToHex());
         return admin::MoveTotals{record->keys, record->bytes};
       });
@@ -384,9 +336,9 @@ absl::Status Admin::Failover(bool force, bool accept_data_loss, absl::Duration t
   const FailoverWish wish{.force = force, .accept_data_loss = accept_data_loss};
   return AwaitDecision(
       [this, wish](ClusterState&, ControlLink::Done done) {
-        const absl::Status possible = CheckFailover(*family_, wish);
+        const absl::Status possible = CheckFailover(env_.family, wish);
         if (!possible.ok()) return done(possible);
-        BeginFailover(*family_, wish, std::move(done));
+        BeginFailover(env_.family, wish, std::move(done));
       },
       timeout);
 }
@@ -397,9 +349,7 @@ absl::Status Admin::RecoverQuorum(absl::Duration timeout) {
                        timeout);
 }
 
-absl::Status Admin::Restart() {
-  return RunOnEngine([this](ClusterState&) { return env_.restart(); });
-}
+absl::Status Admin::Restart() { return env_.executor.Call(env_.restart); }
 
 absl::Status Admin::Detach(absl::Duration timeout) {
   return AwaitDecision(
@@ -422,7 +372,7 @@ absl::Status Admin::StartOver(absl::Duration timeout) {
 }
 
 absl::Status Admin::ScaleDown(uint32_t ordinal_limit) {
-  return RunOnEngine([this, ordinal_limit](ClusterState&) {
+  return env_.executor.Call<absl::Status>([this, ordinal_limit] {
     absl::Status allowed = CheckScaleDown(env_.engine.config, ordinal_limit);
     if (allowed.ok()) env_.report_scale_down(ordinal_limit);
     return allowed;
@@ -474,8 +424,7 @@ absl::StatusOr<admin::LibrariesState> Admin::Libraries() {
 absl::StatusOr<std::vector<admin::ModuleState>> Admin::Modules() {
   return OnEngine<std::vector<admin::ModuleState>>([this](ClusterState&) {
     std::vector<admin::ModuleState> states;
-    if (modules_ == nullptr) return states;
-    for (const auto& module : modules_->loaded()) {
+    for (const auto& module : env_.modules.loaded()) {
       states.push_back({.name = module->name, .version = module->version, .path = module->path});
     }
     return states;

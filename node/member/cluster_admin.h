@@ -6,7 +6,6 @@
 #include <memory>
 
 #include "admin/view/cluster_control.h"
-#include "boost/asio/io_context.hpp"
 #include "functions/cluster_libraries.h"
 #include "gossip/bus/auth.h"
 #include "modules/modules.h"
@@ -14,6 +13,7 @@
 #include "node/cluster/serving/cluster_state.h"
 #include "node/engine/engine.h"
 #include "node/load/load_reports.h"
+#include "node/member/engine_executor.h"
 #include "node/member/event_causes.h"
 #include "node/process/log_ring.h"
 
@@ -22,15 +22,17 @@ namespace slotmesh::node {
 class ClusterAdmin : public admin::ClusterControl {
  public:
   struct Environment {
-    boost::asio::io_context& io;  // The engine's.
+    EngineExecutor& executor;
     Engine& engine;
     LogRing& log;
     bus::Authenticator& auth;  // For questions to other members.
     LoadReports& load;
     EventCauses& causes;
+    const ClusterFamily& family;  // Complete before the executor runs its first task.
+    const modules::Modules& modules;
     // Begins to end the process, to start it anew; an error if it cannot be. Engine thread.
     std::function<absl::Status()> restart;
-    // Returns the current view. Called on the engine thread, and only after SetFamily().
+    // Returns the current view. Called on the engine thread.
     std::function<admin::ClusterView()> build_view;
     // Makes this node's reports carry HealthReport::ordinal_limit. Engine thread.
     std::function<void(uint32_t)> report_scale_down;
@@ -41,16 +43,9 @@ class ClusterAdmin : public admin::ClusterControl {
 
   static std::unique_ptr<ClusterAdmin> Make(const Environment& environment);
 
-  // Makes running and later calls fail without waiting for the engine, which has stopped.
-  virtual void Stop() = 0;
-
-  // The service starts before there is a state: until then every call is UNAVAILABLE.
-  virtual void SetFamily(const ClusterFamily* family) = 0;
   // `shared` is null where the node decides alone. Borrowed; engine thread.
   virtual void SetLibraries(const functions::Functions* functions,
                             functions::ClusterLibraries* shared) = 0;
-  // Borrowed; engine thread.
-  virtual void SetModules(const modules::Modules& modules) = 0;
 };
 
 }  // namespace slotmesh::node

@@ -6,7 +6,6 @@
 
 #include "admin/diagnosis/check.h"
 #include "admin/monitoring/health_text.h"
-#include "boost/asio/post.hpp"
 #include "node/cluster/link/pubsub_tag.h"
 #include "node/codec/crc64.h"
 #include "node/member/bus_access.h"
@@ -41,9 +40,7 @@ absl::StatusOr<std::unique_ptr<ClusterNode>> ClusterNode::Start(const Environmen
 
 ClusterNode::~ClusterNode() {
   if (admin_ != nullptr) admin_->Stop();
-  if (control_ != nullptr) control_->Stop();
-  if (urgent_admin_ != nullptr) urgent_admin_->Stop();
-  if (config_admin_ != nullptr) config_admin_->Stop();
+  env_.executor.Stop();
   declared_.reset();
   load_.reset();
   single_.reset();
@@ -91,12 +88,14 @@ void ClusterNode::ReloadCertificates() {
 
 void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
   control_ = ClusterAdmin::Make(
-      {.io = env_.io,
+      {.executor = env_.executor,
        .engine = env_.engine,
        .log = env_.log,
        .auth = *auth_,
        .load = env_.load,
        .causes = causes_,
+       .family = family_,
+       .modules = env_.modules,
        .restart = env_.restart,
        .build_view = [this] { return BuildView(); },
        .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
@@ -106,15 +105,14 @@ void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
              wanted ? driver_->CloseBus(done) : done(absl::OkStatus());
            },
        .seed = seed});
-  urgent_admin_ = std::make_unique<UrgentAdmin>(UrgentAdmin::Environment{
-      .engine = env_.engine,
-      .clients = env_.clients,
-      .settings = env_.settings,
-      .auth = *auth_,
-      .log = env_.log,
-      .urgent = env_.urgent,
-      .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
-      .build_view = [this] { return BuildView(); }});
+  urgent_admin_ = std::make_unique<UrgentAdmin>(
+      UrgentAdmin::Environment{.engine = env_.engine,
+                               .clients = env_.clients,
+                               .settings = env_.settings,
+                               .auth = *auth_,
+                               .log = env_.log,
+                               .executor = env_.executor,
+                               .build_view = [this] { return BuildView(); }});
   admin::AdminServiceOptions service;
   MakeConfigAdmin();
   service.urgent = urgent_admin_.get();
@@ -138,7 +136,7 @@ void ClusterNode::MakeConfigAdmin() {
   config_admin_ = std::make_unique<ConfigAdmin>(ConfigAdmin::Environment{
       .engine = env_.engine,
       .settings = env_.settings,
-      .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
+      .executor = env_.executor,
       .config = [this]() -> MemberConfig& { return *shared_; },
       .state = [this]() -> ClusterState& { return *state_; },
       .close_open_bus =
@@ -168,9 +166,7 @@ absl::Status ClusterNode::Open() {
 
   MakeAdministration(random(), options->boot);
   ControlEnvironment control{.log = env_.log, .clock = env_.engine.clock, .auth = *auth_};
-  control.post_to_engine = [this](std::function<void()> task) {
-    boost::asio::post(env_.io, std::move(task));
-  };
+  control.post_to_engine = env_.executor.poster();
   control.on_fatal = env_.on_fatal;
   control.is_urgent = &all_nodes::IsUrgentFrame;
   control.unpredictable = [this] { return Unpredictable(); };
@@ -189,7 +185,6 @@ absl::Status ClusterNode::Open() {
   StartForwarders();
   StartSharedConfig();
   StartSinglePort();
-  control_->SetFamily(&family_);
   env_.settings.OnChange(kAnnounced, [this](const Config& changed) {
     const absl::StatusOr<slots::NodeInfo> info = WhatToAnnounce(changed);
     if (info.ok()) driver_->Announce(*info);
@@ -215,17 +210,17 @@ void ClusterNode::StartShard() {
   family_.held_slots = &own_proposals_->held_slots();
   staged_ = std::make_unique<StagedMoves>(env_.engine, env_.log, &env_.reclaimer);
   family_.staged = staged_.get();
-  migrations_ = std::make_unique<MigrationManager>(MigrationManager::Parts{
-      .engine = env_.engine,
-      .dispatcher = env_.dispatcher,
-      .state = *state_,
-      .snapshots = env_.snapshots,
-      .history = history_,
-      .staged = *staged_,
-      .log = env_.log,
-      .reclaimer = &env_.reclaimer,
-      .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
-      .is_durable = [this](uint64_t offset) { return IsDurable(offset); }});
+  migrations_ = std::make_unique<MigrationManager>(
+      MigrationManager::Parts{.engine = env_.engine,
+                              .dispatcher = env_.dispatcher,
+                              .state = *state_,
+                              .snapshots = env_.snapshots,
+                              .history = history_,
+                              .staged = *staged_,
+                              .log = env_.log,
+                              .reclaimer = &env_.reclaimer,
+                              .post = env_.executor.poster(),
+                              .is_durable = [this](uint64_t offset) { return IsDurable(offset); }});
   synced_writes_->set_on_progress([this] { migrations_->Poll(); });
   family_.handover = &migrations_->handover();
   family_.health_fields = [this] {
@@ -261,8 +256,7 @@ void ClusterNode::StartForwarders() {
   frames_ = std::make_unique<PeerFrames>(
       PeerFrames::Dependencies{
           .send_on_bus = std::bind_front(&ControlDriver::SendPubSub, driver_.get()),
-          .post =
-              [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); },
+          .post = env_.executor.poster(),
           .on_lost = std::bind_front(&ClusterNode::OnFramesLost, this),
           .on_backlog = [this] { ScheduleFastTick(); },
           .on_overflow =
@@ -364,7 +358,7 @@ void ClusterNode::StartSinglePort() {
                 .secret = [this] { return module_view_->InternalSecret(); }},
       .bytes_of =
           [this](const slots::NodeId& node) { return UsedBytesOf(env_.engine, *state_, node); },
-      .post = [this](std::function<void()> task) { boost::asio::post(env_.io, std::move(task)); }});
+      .post = env_.executor.poster()});
   single_->OnPicture();
 }
 
@@ -403,11 +397,10 @@ bool ClusterNode::IsMember(const slots::NodeId& node) {
 }
 
 void ClusterNode::WantSpread() {
-  boost::asio::post(env_.io, lifetime_.Guard([this] { forwarder_->Spread(env_.engine.now_ms); }));
+  env_.executor.Post(lifetime_.Guard([this] { forwarder_->Spread(env_.engine.now_ms); }));
 }
 
 void ClusterNode::TakePicture() {
-  env_.dispatcher.BeginTurn();
   state_->Refresh();
   load_->Step();
   shared_->Step();  // Before the role, because a new replica may need the cluster's masterauth.
@@ -448,7 +441,6 @@ void ClusterNode::OnLoaded(bool had_files) {
     files_missing_ = true;
   }
   StartLibraries();
-  control_->SetModules(env_.modules);
   family_.ask_primary_to_make_way = [this] { return env_.replication.AskPrimaryToMakeWay(); };
   family_.has_copy = [this] { return env_.replication.copied_offset() > 0; };
   family_.held_keys = [this] { return role_->KeysWithoutOffset().value_or(0); };
@@ -461,7 +453,7 @@ void ClusterNode::OnLoaded(bool had_files) {
 
 void ClusterNode::StartReconciler() {
   const auto on_activity = [this](const std::string& text) {
-    boost::asio::post(env_.io, lifetime_.Guard([this, text] {
+    env_.executor.Post(lifetime_.Guard([this, text] {
       if (!text.empty()) env_.log.Notice(StrCat("Declared cluster: ", text));
       observer_->set_activity(text);
     }));
@@ -510,10 +502,7 @@ void ClusterNode::FastTick() {
   state_->RunLater();
   single_->Tick();
   frames_->Tick();
-  if (migrations_->active()) {
-    env_.dispatcher.BeginTurn();
-    migrations_->Tick();
-  }
+  if (migrations_->active()) migrations_->Tick();
   if (HasTimedWork()) ScheduleFastTick();
 }
 

@@ -74,7 +74,7 @@ class ClusterNode : private PubSubNetwork {
     LoadReports& load;
     functions::Functions& functions;
     const modules::Modules& modules;
-    UrgentTasks& urgent;
+    EngineExecutor& executor;
     uint64_t seed = 0;
     std::function<absl::Status()> check_restart;  // See Node::Environment.
     // Starts a restart of the process, or returns why it cannot restart.

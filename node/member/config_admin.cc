@@ -15,7 +15,8 @@ namespace {
 
 using admin::ConfigReport;
 
-constexpr absl::Duration kConfigAnswerMax = absl::Seconds(30);
+constexpr EngineCallOptions kConfigCall = {
+    absl::Seconds(30), "the node did not answer in time. A change may still happen"};
 constexpr absl::Duration kCloseBusMax = absl::Seconds(3);
 
 std::string NameOfOrigin(SettingOrigin origin) {
@@ -66,18 +67,6 @@ void AddUsers(const AccessControl& access, ConfigReport* report) {
 
 }  // namespace
 
-template <typename Result>
-Result ConfigAdmin::Await(std::function<void(EngineWaits::Callback<Result>)> begin,
-                          absl::Duration timeout) {
-  const auto post = [&](EngineWaits::Callback<Result> done) {
-    env_.post([begin = std::move(begin), done = std::move(done)] { begin(done); });
-  };
-  std::optional<Result> result = waits_.Await<Result>(post, timeout);
-  if (result.has_value()) return *std::move(result);
-  if (waits_.stopped()) return absl::UnavailableError("the node is stopping");
-  return absl::DeadlineExceededError("the node did not answer in time. A change may still happen");
-}
-
 absl::StatusOr<ConfigReport> ConfigAdmin::Report(bool with_users) {
   const auto gather = [this, with_users](const auto& done) {
     const ConfigFollower& follower = env_.config().follower();
@@ -97,17 +86,17 @@ absl::StatusOr<ConfigReport> ConfigAdmin::Report(bool with_users) {
     }
     done(std::move(report));
   };
-  return Await<absl::StatusOr<ConfigReport>>(gather, kConfigAnswerMax);
+  return env_.executor.Await<absl::StatusOr<ConfigReport>>(gather, kConfigCall);
 }
 
 absl::StatusOr<SharedOutcome> ConfigAdmin::Change(std::vector<SharedEdit> edits) {
   const auto submit = [this, edits = std::move(edits)](const auto& done) {
-    ReadClock(env_.engine);
     env_.config().Submit(edits, done);
   };
-  auto outcome = Await<absl::StatusOr<SharedOutcome>>(submit, kConfigAnswerMax);
+  auto outcome = env_.executor.Await<absl::StatusOr<SharedOutcome>>(submit, kConfigCall);
   // The change may have brought the first password. If this fails, the members agree later.
-  if (outcome.ok()) Await<absl::Status>(env_.close_open_bus, kCloseBusMax).IgnoreError();
+  if (outcome.ok())
+    env_.executor.Await<absl::Status>(env_.close_open_bus, {kCloseBusMax}).IgnoreError();
   return outcome;
 }
 
@@ -115,7 +104,7 @@ absl::Status ConfigAdmin::AwaitApplied() {
   const auto poll = [this](const auto& done) {
     env_.config().AwaitApplied([done] { done(absl::OkStatus()); });
   };
-  return Await<absl::Status>(poll, kConfigAnswerMax);
+  return env_.executor.Await<absl::Status>(poll, kConfigCall);
 }
 
 absl::Status ConfigAdmin::RequireModule(const ConfigReport::Module& module, bool released) {
@@ -128,7 +117,7 @@ absl::Status ConfigAdmin::RequireModule(const ConfigReport::Module& module, bool
                                            [done] { done(absl::OkStatus()); });
     });
   };
-  return Await<absl::Status>(propose, kConfigAnswerMax);
+  return env_.executor.Await<absl::Status>(propose, kConfigCall);
 }
 
 }  // namespace slotmesh::node

@@ -7,17 +7,17 @@
 #include "admin/view/config_control.h"
 #include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/shared/member_config.h"
-#include "node/member/engine_waits.h"
+#include "node/member/engine_executor.h"
 
 namespace slotmesh::node {
 
 class ConfigAdmin : public admin::ConfigControl {
  public:
-  // The functions run on the engine thread, except for `post`.
+  // The functions run on the engine thread.
   struct Environment {
     Engine& engine;
     const ConfigStore& settings;
-    std::function<void(std::function<void()>)> post;
+    EngineExecutor& executor;
     std::function<MemberConfig&()> config;
     std::function<ClusterState&()> state;
     // Makes the members agree on a secret for the bus, if they need one and have none.
@@ -27,9 +27,6 @@ class ConfigAdmin : public admin::ConfigControl {
 
   explicit ConfigAdmin(Environment environment) : env_(std::move(environment)) {}
 
-  // Makes running and later calls fail without waiting for the engine, which has stopped.
-  void Stop() { waits_.Stop(); }
-
   absl::StatusOr<admin::ConfigReport> Report(bool with_users) override;
   absl::StatusOr<SharedOutcome> Change(std::vector<SharedEdit> edits) override;
   absl::Status AwaitApplied() override;
@@ -37,12 +34,7 @@ class ConfigAdmin : public admin::ConfigControl {
   bool IsBusExposed() const override { return env_.bus_is_exposed; }
 
  private:
-  // `begin` runs on the engine thread, even after a timeout, so it must own what it captures.
-  template <typename Result>
-  Result Await(std::function<void(EngineWaits::Callback<Result>)> begin, absl::Duration timeout);
-
   const Environment env_;
-  EngineWaits waits_;
 };
 
 }  // namespace slotmesh::node

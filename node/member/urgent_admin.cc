@@ -2,10 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <future>
-#include <memory>
 #include <string>
-#include <utility>
 
 #include "node/engine/access_control.h"
 #include "node/engine/expiry_role.h"
@@ -21,7 +18,6 @@ constexpr absl::Duration kKeepViewEvery = absl::Seconds(1);
 // An engine counts as stuck only if it has also ignored a task for kUrgentWaitMin.
 constexpr absl::Duration kUrgentWaitMin = absl::Milliseconds(400);
 constexpr absl::Duration kUrgentWaitMax = absl::Seconds(10);
-constexpr absl::Duration kUrgentPoll = absl::Milliseconds(20);
 // Leaves room for replicas and tools under a tiny maxclients.
 constexpr uint64_t kClientsAddedMin = 16;
 
@@ -40,33 +36,14 @@ void UrgentAdmin::Tick() {
   overdue_at_ = now + kKeepViewEvery + absl::Milliseconds(env_.engine.config.cluster_node_timeout);
 }
 
-bool UrgentAdmin::IsCachedViewOverdue() {
+EngineCallOptions UrgentAdmin::UntilStuck() {
   const std::lock_guard<std::mutex> lock(mutex_);
-  return Uptime() > overdue_at_;
-}
-
-template <typename T>
-absl::StatusOr<T> UrgentAdmin::RunOnEngine(Queue queue, std::function<absl::StatusOr<T>()> call) {
-  auto answer = std::make_shared<std::promise<absl::StatusOr<T>>>();
-  std::future<absl::StatusOr<T>> future = answer->get_future();
-  const UrgentTasks::Task task = [answer, call = std::move(call)] { answer->set_value(call()); };
-  if (queue == Queue::kUrgent) {
-    env_.urgent.Post(task);
-  } else {
-    env_.post(task);
-  }
-  for (absl::Duration waited; waited < kUrgentWaitMax; waited += kUrgentPoll) {
-    if (stopped_) return absl::UnavailableError("the node is stopping");
-    if (future.wait_for(absl::ToChronoMilliseconds(kUrgentPoll)) == std::future_status::ready) {
-      return future.get();
-    }
-    if (waited >= kUrgentWaitMin && IsCachedViewOverdue()) break;
-  }
-  return absl::DeadlineExceededError("the node's engine is busy and did not answer in time");
+  return {.timeout = std::clamp(overdue_at_ - Uptime(), kUrgentWaitMin, kUrgentWaitMax),
+          .urgent = true};
 }
 
 absl::StatusOr<admin::ClusterView> UrgentAdmin::View() {
-  auto view = RunOnEngine<admin::ClusterView>(Queue::kUrgent, env_.build_view);
+  auto view = env_.executor.Call<absl::StatusOr<admin::ClusterView>>(env_.build_view, UntilStuck());
   if (!absl::IsDeadlineExceeded(view.status())) return view;
   const std::lock_guard<std::mutex> lock(mutex_);
   if (!cached_.has_value()) return view;
@@ -76,9 +53,11 @@ absl::StatusOr<admin::ClusterView> UrgentAdmin::View() {
 }
 
 absl::StatusOr<admin::MemberSettings> UrgentAdmin::Settings() {
-  return RunOnEngine<admin::MemberSettings>(Queue::kUrgent, [this] {
-    return GatherMemberSettings(env_.settings, env_.engine.access, env_.auth.secret());
-  });
+  return env_.executor.Call<absl::StatusOr<admin::MemberSettings>>(
+      [this] {
+        return GatherMemberSettings(env_.settings, env_.engine.access, env_.auth.secret());
+      },
+      UntilStuck());
 }
 
 absl::StatusOr<bool> UrgentAdmin::KillScript() {
@@ -123,10 +102,10 @@ absl::StatusOr<admin::Unblocked> UrgentAdmin::AdmitClients() {
 // A change of the settings notifies modules, so it has to wait until the script has ended.
 absl::StatusOr<admin::Unblocked> UrgentAdmin::Unblock() {
   const absl::StatusOr<bool> killed =
-      RunOnEngine<bool>(Queue::kUrgent, [this] { return KillScript(); });
+      env_.executor.Call<absl::StatusOr<bool>>([this] { return KillScript(); }, UntilStuck());
   if (!killed.ok()) return killed.status();
   auto done =
-      RunOnEngine<admin::Unblocked>(Queue::kBetweenCommands, [this] { return AdmitClients(); });
+      env_.executor.Call<absl::StatusOr<admin::Unblocked>>([this] { return AdmitClients(); });
   if (done.ok()) done->killed_script = *killed;
   return done;
 }

@@ -5,7 +5,6 @@
 #ifndef SLOTMESH_NODE_MEMBER_URGENT_ADMIN_H_
 #define SLOTMESH_NODE_MEMBER_URGENT_ADMIN_H_
 
-#include <atomic>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -16,7 +15,7 @@
 #include "node/clients/client_table.h"
 #include "node/config/config_store.h"
 #include "node/engine/engine.h"
-#include "node/member/urgent_tasks.h"
+#include "node/member/engine_executor.h"
 #include "slots/base/log.h"
 
 namespace slotmesh::node {
@@ -29,8 +28,7 @@ class UrgentAdmin : public admin::UrgentControl {
     ConfigStore& settings;
     const bus::Authenticator& auth;
     Log& log;
-    UrgentTasks& urgent;
-    std::function<void(UrgentTasks::Task)> post;     // Runs a task between commands.
+    EngineExecutor& executor;
     std::function<admin::ClusterView()> build_view;  // Engine thread.
   };
 
@@ -38,27 +36,19 @@ class UrgentAdmin : public admin::UrgentControl {
 
   // Renews the cached view if it is due. Engine thread, several times a second.
   void Tick();
-  // Makes running and later calls fail without waiting for the engine, which has stopped.
-  void Stop() { stopped_ = true; }
 
   absl::StatusOr<admin::ClusterView> View() override;
   absl::StatusOr<admin::MemberSettings> Settings() override;
   absl::StatusOr<admin::Unblocked> Unblock() override;
 
  private:
-  enum class Queue : uint8_t { kUrgent, kBetweenCommands };
-
-  // Runs `call` on the engine thread. DEADLINE_EXCEEDED if the engine is stuck; `call` then still
-  // runs later.
-  template <typename T>
-  absl::StatusOr<T> RunOnEngine(Queue queue, std::function<absl::StatusOr<T>()> call);
+  // The options of an urgent call that times out once the engine counts as stuck.
+  EngineCallOptions UntilStuck();
   absl::Duration Uptime() const;
-  bool IsCachedViewOverdue();
   absl::StatusOr<bool> KillScript();
   absl::StatusOr<admin::Unblocked> AdmitClients();
 
   const Environment env_;
-  std::atomic<bool> stopped_ = false;
   std::mutex mutex_;  // Guards the three fields below.
   std::optional<admin::ClusterView> cached_;
   absl::Duration cached_at_;  // Both are values of Uptime().
