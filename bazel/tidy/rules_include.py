@@ -101,6 +101,7 @@ LAYERS = (
     "admin/cli/load",
     "node/backup",
     "node/load",
+    "node/member/events",
     "node/member",
     "node/app",
 )

@@ -42,6 +42,7 @@ cc_folder(
         "//node/engine",
         "//node/keyspace",
         "//node/load",
+        "//node/member/events",
         "//node/net",
         "//node/persist",
         "//node/process",

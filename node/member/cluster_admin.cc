@@ -43,7 +43,8 @@ absl::StatusOr<std::string> Resolve(const std::string& host) {
 
 class Admin : public ClusterAdmin {
  public:
-  explicit Admin(const Environment& env) : env_(env), random_(env.seed) {}
+  Admin(const MemberEnvironment& env, const Dependencies& deps)
+      : env_(env), deps_(deps), random_(deps.seed) {}
 
   void SetLibraries(const functions::Functions* functions,
                     functions::ClusterLibraries* shared) override {
@@ -69,7 +70,7 @@ class Admin : public ClusterAdmin {
   absl::Status Failover(bool force, bool accept_data_loss, absl::Duration timeout) override;
   absl::Status RecoverQuorum(absl::Duration timeout) override;
   absl::Status CloseBus(absl::Duration timeout) override {
-    return AwaitDecision([this](ClusterState&, const auto& done) { env_.close_bus(done); },
+    return AwaitDecision([this](ClusterState&, const auto& done) { deps_.close_bus(done); },
                          timeout);
   }
   absl::Status Restart() override;
@@ -106,7 +107,7 @@ class Admin : public ClusterAdmin {
   }
   std::shared_ptr<const void> Explain(admin::CauseScope scope, const std::string& cause,
                                       const admin::Actor&) override {
-    return env_.causes.Begin(scope, cause);
+    return deps_.causes.Begin(scope, cause);
   }
   absl::StatusOr<admin::LibrariesState> Libraries() override;
   absl::StatusOr<std::string> LoadLibrary(const std::string& text, bool replace,
@@ -122,7 +123,7 @@ class Admin : public ClusterAdmin {
   template <typename T>
   absl::StatusOr<T> OnEngine(std::function<absl::StatusOr<T>(ClusterState&)> ask) {
     return env_.executor.Call<absl::StatusOr<T>>(
-        [this, ask = std::move(ask)] { return ask(*env_.family.state); });
+        [this, ask = std::move(ask)] { return ask(*deps_.family.state); });
   }
   // Begins on the engine thread what is decided later, and waits for that.
   using Begin = std::function<void(ClusterState&, ControlLink::Done)>;
@@ -149,7 +150,8 @@ class Admin : public ClusterAdmin {
   absl::StatusOr<std::optional<slots::NodeInfo>> FindOther(const slots::NodeId& node);
   std::optional<uint64_t> ReportedKeys(const slots::NodeId& node) const;  // Engine thread.
 
-  Environment env_;
+  const MemberEnvironment& env_;
+  const Dependencies deps_;
   // Engine thread, all of these.
   const functions::Functions* functions_ = nullptr;
   functions::ClusterLibraries* shared_libraries_ = nullptr;
@@ -167,7 +169,7 @@ ControlLink::Done AfterAll(size_t calls, ControlLink::Done done) {
 
 absl::Status Admin::AwaitDecision(Begin begin, absl::Duration timeout) {
   return env_.executor.Await<absl::Status>(
-      [this, begin = std::move(begin)](const auto& done) { begin(*env_.family.state, done); },
+      [this, begin = std::move(begin)](const auto& done) { begin(*deps_.family.state, done); },
       {timeout,
        "the cluster did not decide in time: is a majority of the voters up? It may still happen"});
 }
@@ -195,7 +197,7 @@ absl::Status Admin::ProposeAll(absl::Span<const MakeChange> makers, absl::Durati
 }
 
 absl::StatusOr<admin::ClusterView> Admin::View() {
-  return OnEngine<admin::ClusterView>([this](ClusterState&) { return env_.build_view(); });
+  return OnEngine<admin::ClusterView>([this](ClusterState&) { return deps_.build_view(); });
 }
 
 absl::Status Admin::Meet(const std::string& host, uint16_t port, uint16_t bus_port,
@@ -205,7 +207,7 @@ absl::Status Admin::Meet(const std::string& host, uint16_t port, uint16_t bus_po
   Clock& clock = env_.engine.clock;  // Any thread may read it.
   const int64_t deadline_ns = clock.MonotonicNanos() + absl::ToInt64Nanoseconds(timeout);
   absl::Status asked = env_.executor.Call<absl::Status>([this, ip = *ip, port, bus_port] {
-    return env_.family.state->link().Meet(ip, port, bus_port);
+    return deps_.family.state->link().Meet(ip, port, bus_port);
   });
   if (!asked.ok()) return asked;
   while (clock.MonotonicNanos() < deadline_ns) {
@@ -274,7 +276,7 @@ absl::StatusOr<MoveState> Admin::FindMove(const std::string& id) {
   if (!plan.has_value()) return UnknownMove(id);
   return OnEngine<MoveState>([this, plan = *plan](ClusterState& state) {
     return FindMoveState(*state.picture().decided, plan,
-                         [this] { return env_.build_view().moves; });
+                         [this] { return deps_.build_view().moves; });
   });
 }
 
@@ -289,10 +291,10 @@ absl::StatusOr<admin::MoveTotals> Admin::TotalsOf(const std::string& id,
   if (!plan.has_value()) return UnknownMove(id);
   const auto other = FindOther(source);
   if (!other.ok()) return other.status();
-  if (other->has_value()) return admin::AskMoveTotals(env_.auth, **other, id);
+  if (other->has_value()) return admin::AskMoveTotals(deps_.auth, **other, id);
   return OnEngine<admin::MoveTotals>(
       [this, plan = *plan](ClusterState&) -> absl::StatusOr<admin::MoveTotals> {
-        const MigrationRecord* record = env_.family.migrations->Find(plan);
+        const MigrationRecord* record = deps_.family.migrations->Find(plan);
         if (record == nullptr) return UnknownMove(plan.ToHex());
         return admin::MoveTotals{record->keys, record->bytes};
       });
@@ -301,7 +303,7 @@ absl::StatusOr<admin::MoveTotals> Admin::TotalsOf(const std::string& id,
 absl::StatusOr<admin::Holdings> Admin::HoldingsOf(const slots::NodeId& node) {
   const auto other = FindOther(node);
   if (!other.ok()) return other.status();
-  if (other->has_value()) return admin::AskHoldings(env_.auth, **other);
+  if (other->has_value()) return admin::AskHoldings(deps_.auth, **other);
   return OnEngine<admin::Holdings>(
       [this](ClusterState& state) { return GatherHoldings(env_.engine, state.map()); });
 }
@@ -309,7 +311,7 @@ absl::StatusOr<admin::Holdings> Admin::HoldingsOf(const slots::NodeId& node) {
 absl::StatusOr<admin::DataSizes> Admin::SizesOf(const slots::NodeId& node) {
   const auto other = FindOther(node);
   if (!other.ok()) return other.status();
-  if (other->has_value()) return admin::AskSizes(env_.auth, **other);
+  if (other->has_value()) return admin::AskSizes(deps_.auth, **other);
   return OnEngine<admin::DataSizes>(
       [this](ClusterState&) { return MeasureData(env_.engine.keyspace); });
 }
@@ -336,9 +338,9 @@ absl::Status Admin::Failover(bool force, bool accept_data_loss, absl::Duration t
   const FailoverWish wish{.force = force, .accept_data_loss = accept_data_loss};
   return AwaitDecision(
       [this, wish](ClusterState&, ControlLink::Done done) {
-        const absl::Status possible = CheckFailover(env_.family, wish);
+        const absl::Status possible = CheckFailover(deps_.family, wish);
         if (!possible.ok()) return done(possible);
-        BeginFailover(env_.family, wish, std::move(done));
+        BeginFailover(deps_.family, wish, std::move(done));
       },
       timeout);
 }
@@ -364,7 +366,7 @@ absl::Status Admin::Detach(absl::Duration timeout) {
 absl::Status Admin::StartOver(absl::Duration timeout) {
   return AwaitDecision(
       [this](ClusterState& state, const ControlLink::Done& done) {
-        const absl::Status allowed = CheckStartOver(env_.build_view());
+        const absl::Status allowed = CheckStartOver(deps_.build_view());
         if (!allowed.ok()) return done(allowed);
         state.link().Reset(/*hard=*/true, done);
       },
@@ -374,13 +376,13 @@ absl::Status Admin::StartOver(absl::Duration timeout) {
 absl::Status Admin::ScaleDown(uint32_t ordinal_limit) {
   return env_.executor.Call<absl::Status>([this, ordinal_limit] {
     absl::Status allowed = CheckScaleDown(env_.engine.config, ordinal_limit);
-    if (allowed.ok()) env_.report_scale_down(ordinal_limit);
+    if (allowed.ok()) deps_.report_scale_down(ordinal_limit);
     return allowed;
   });
 }
 
 std::optional<uint64_t> Admin::ReportedKeys(const slots::NodeId& node) const {
-  const std::optional<admin::HealthReport> report = env_.build_view().StateOf(node).report;
+  const std::optional<admin::HealthReport> report = deps_.build_view().StateOf(node).report;
   return report.has_value() ? std::optional(report->keys) : std::nullopt;
 }
 
@@ -487,8 +489,9 @@ std::vector<admin::LogEntry> Admin::Logs(uint64_t after, size_t limit) {
 
 }  // namespace
 
-std::unique_ptr<ClusterAdmin> ClusterAdmin::Make(const Environment& environment) {
-  return std::make_unique<Admin>(environment);
+std::unique_ptr<ClusterAdmin> ClusterAdmin::Make(const MemberEnvironment& env,
+                                                 const Dependencies& deps) {
+  return std::make_unique<Admin>(env, deps);
 }
 
 }  // namespace slotmesh::node

@@ -8,30 +8,19 @@
 #include "admin/view/cluster_control.h"
 #include "functions/cluster_libraries.h"
 #include "gossip/bus/auth.h"
-#include "modules/modules.h"
 #include "node/cluster/commands/cluster_family.h"
 #include "node/cluster/serving/cluster_state.h"
-#include "node/engine/engine.h"
-#include "node/load/load_reports.h"
-#include "node/member/engine_executor.h"
-#include "node/member/event_causes.h"
-#include "node/process/log_ring.h"
+#include "node/member/events/event_causes.h"
+#include "node/member/member_environment.h"
 
 namespace slotmesh::node {
 
 class ClusterAdmin : public admin::ClusterControl {
  public:
-  struct Environment {
-    EngineExecutor& executor;
-    Engine& engine;
-    LogRing& log;
+  struct Dependencies {
     bus::Authenticator& auth;  // For questions to other members.
-    LoadReports& load;
     EventCauses& causes;
     const ClusterFamily& family;  // Complete before the executor runs its first task.
-    const modules::Modules& modules;
-    // Begins to end the process, to start it anew; an error if it cannot be. Engine thread.
-    std::function<absl::Status()> restart;
     // Returns the current view. Called on the engine thread.
     std::function<admin::ClusterView()> build_view;
     // Makes this node's reports carry HealthReport::ordinal_limit. Engine thread.
@@ -41,7 +30,7 @@ class ClusterAdmin : public admin::ClusterControl {
     uint64_t seed = 0;
   };
 
-  static std::unique_ptr<ClusterAdmin> Make(const Environment& environment);
+  static std::unique_ptr<ClusterAdmin> Make(const MemberEnvironment& env, const Dependencies& deps);
 
   // `shared` is null where the node decides alone. Borrowed; engine thread.
   virtual void SetLibraries(const functions::Functions* functions,

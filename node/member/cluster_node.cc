@@ -1,12 +1,11 @@
 #include "node/member/cluster_node.h"
 
 #include <chrono>
-#include <thread>
 #include <utility>
 
 #include "admin/diagnosis/check.h"
 #include "admin/monitoring/health_text.h"
-#include "node/cluster/link/pubsub_tag.h"
+#include "node/cluster/all_nodes/frames.h"
 #include "node/codec/crc64.h"
 #include "node/member/bus_access.h"
 #include "node/member/cluster_metrics.h"
@@ -15,9 +14,6 @@
 #include "node/member/synced_wiring.h"
 #include "node/member/used_bytes.h"
 #include "slots/base/strings.h"
-#include "slots/base/time_units.h"
-#include "slots/cluster_size.h"
-#include "slots/hash_slot.h"
 
 namespace slotmesh::node {
 namespace {
@@ -31,7 +27,8 @@ gossip::StoredPosition StoredPositionOf(const AofLoaded& aof) {
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<ClusterNode>> ClusterNode::Start(const Environment& environment) {
+absl::StatusOr<std::unique_ptr<ClusterNode>> ClusterNode::Start(
+    const MemberEnvironment& environment) {
   std::unique_ptr<ClusterNode> node(new ClusterNode(environment));
   const absl::Status status = node->Open();
   if (!status.ok()) return status;
@@ -40,12 +37,10 @@ absl::StatusOr<std::unique_ptr<ClusterNode>> ClusterNode::Start(const Environmen
 
 ClusterNode::~ClusterNode() {
   if (admin_ != nullptr) admin_->Stop();
-  env_.executor.Stop();
   declared_.reset();
   load_.reset();
+  events_.reset();
   single_.reset();
-  env_.engine.messages.pubsub.set_remote(nullptr);
-  env_.engine.all_nodes = nullptr;
   observer_.reset();
   role_.reset();
   migrations_.reset();
@@ -86,67 +81,6 @@ void ClusterNode::ReloadCertificates() {
       StrCat("The cluster bus keeps its old certificates: ", ToStd(status.message()), "."));
 }
 
-void ClusterNode::MakeAdministration(uint64_t seed, slots::BootId boot) {
-  control_ = ClusterAdmin::Make(
-      {.executor = env_.executor,
-       .engine = env_.engine,
-       .log = env_.log,
-       .auth = *auth_,
-       .load = env_.load,
-       .causes = causes_,
-       .family = family_,
-       .modules = env_.modules,
-       .restart = env_.restart,
-       .build_view = [this] { return BuildView(); },
-       .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
-       .close_bus =
-           [this](const ControlLink::Done& done) {
-             const bool wanted = WantsSecret(env_.engine) || auth_->asks_for_secret();
-             wanted ? driver_->CloseBus(done) : done(absl::OkStatus());
-           },
-       .seed = seed});
-  urgent_admin_ = std::make_unique<UrgentAdmin>(
-      UrgentAdmin::Environment{.engine = env_.engine,
-                               .clients = env_.clients,
-                               .settings = env_.settings,
-                               .auth = *auth_,
-                               .log = env_.log,
-                               .executor = env_.executor,
-                               .build_view = [this] { return BuildView(); }});
-  admin::AdminServiceOptions service;
-  MakeConfigAdmin();
-  service.urgent = urgent_admin_.get();
-  service.config = config_admin_.get();
-  service.check_restart = env_.check_restart;
-  service.log = [this](const std::string& line) { env_.log.Warning(line); };
-  service.self = [this, boot] {
-    bus::Sender self;
-    self.boot = boot;
-    if (driver_ != nullptr) self.node = driver_->self_now();
-    return self;
-  };
-  service.now = [this] { return absl::FromUnixMicros(env_.engine.clock.WallMicros()); };
-  service.sleep = [](absl::Duration duration) {
-    std::this_thread::sleep_for(absl::ToChronoMicroseconds(duration));
-  };
-  admin_ = admin::MakeAdminService(control_.get(), auth_.get(), std::move(service));
-}
-
-void ClusterNode::MakeConfigAdmin() {
-  config_admin_ = std::make_unique<ConfigAdmin>(ConfigAdmin::Environment{
-      .engine = env_.engine,
-      .settings = env_.settings,
-      .executor = env_.executor,
-      .config = [this]() -> MemberConfig& { return *shared_; },
-      .state = [this]() -> ClusterState& { return *state_; },
-      .close_open_bus =
-          [this](const ControlLink::Done& done) {
-            const bool open = WantsSecret(env_.engine) && !auth_->asks_for_secret();
-            open ? driver_->CloseBus(done) : done(absl::OkStatus());
-          },
-      .bus_is_exposed = IsBusExposed(env_.engine.config)});
-}
-
 absl::Status ClusterNode::Open() {
   const Config& config = env_.engine.config;
   if (absl::Status declared = CheckDeclaration(config); !declared.ok()) return declared;
@@ -164,7 +98,7 @@ absl::Status ClusterNode::Open() {
   absl::Status status = MakeAuthenticator(binds);
   if (!status.ok()) return status;
 
-  MakeAdministration(random(), options->boot);
+  admin_ = std::make_unique<Administration>(env_, *auth_, family_, options->boot, random());
   ControlEnvironment control{.log = env_.log, .clock = env_.engine.clock, .auth = *auth_};
   control.post_to_engine = env_.executor.poster();
   control.on_fatal = env_.on_fatal;
@@ -177,14 +111,17 @@ absl::Status ClusterNode::Open() {
   control.seed = random();
   control.node_file = config.cluster_config_file;
   control.binds = binds;
-  control.services = {admin_->service()};
+  control.services = {admin_->service().service()};
   absl::StatusOr<std::unique_ptr<ControlDriver>> driver = ControlDriver::Start(*options, control);
   if (!driver.ok()) return driver.status();
   driver_ = *std::move(driver);
   StartShard();
-  StartForwarders();
+  router_ =
+      std::make_unique<MessageRouter>(env_, *driver_, *state_, [this] { ScheduleFastTick(); });
+  family_.forwarder = &router_->forwarder();
   StartSharedConfig();
   StartSinglePort();
+  admin_->Attach(*driver_, *observer_, *shared_);
   env_.settings.OnChange(kAnnounced, [this](const Config& changed) {
     const absl::StatusOr<slots::NodeInfo> info = WhatToAnnounce(changed);
     if (info.ok()) driver_->Announce(*info);
@@ -251,75 +188,6 @@ void ClusterNode::StartShard() {
       std::make_unique<MemberBackups>(env_.engine, *state_, *staged_, *observer_, env_.backups);
 }
 
-void ClusterNode::StartForwarders() {
-  PubSubNetwork& network = *this;
-  frames_ = std::make_unique<PeerFrames>(
-      PeerFrames::Dependencies{
-          .send_on_bus = std::bind_front(&ControlDriver::SendPubSub, driver_.get()),
-          .post = env_.executor.poster(),
-          .on_lost = std::bind_front(&ClusterNode::OnFramesLost, this),
-          .on_backlog = [this] { ScheduleFastTick(); },
-          .on_overflow =
-              [this](const slots::NodeId& to) {
-                env_.log.Warning(StrCat("Dropping messages to node ", to.ToHex(), ", because ",
-                                        PeerFrames::Limits().waiting_bytes,
-                                        " bytes already wait for it."));
-              }},
-      PeerFrames::Limits());
-  module_view_ = std::make_unique<ModuleCluster>(*state_, env_.engine, env_.settings,
-                                                 std::bind_front(&ClusterNode::Send, this));
-  members_ = std::make_unique<MemberNetwork>(network, *state_, env_.engine);
-  all_nodes_ = std::make_unique<all_nodes::Exchange>(*members_, driver_->boot());
-  env_.engine.all_nodes = all_nodes_.get();
-  forwarder_ = std::make_unique<PubSubForwarder>(env_.engine.messages.pubsub, network, *all_nodes_);
-  env_.engine.messages.pubsub.set_remote(forwarder_.get());
-  family_.forwarder = forwarder_.get();
-  monitors_ = std::make_unique<MonitorForwarder>(env_.engine.messages.monitors, network,
-                                                 *all_nodes_, forwarder_->confirmations());
-  driver_->SetPubSubHandlers(
-      {.on_frame =
-           [this](const slots::NodeId& from, slots::BootId boot, std::string_view payload) {
-             frames_->Receive(from, payload,
-                              [&](std::string_view frame) { OnFrame(from, boot, frame); });
-           },
-       .on_lost = std::bind_front(&ClusterNode::OnFramesLost, this)});
-}
-
-void ClusterNode::OnFramesLost(const slots::NodeId& peer) {
-  forwarder_->OnLost(peer);
-  all_nodes_->OnLost(peer);
-  frames_->OnLost(peer);
-  if (scripts_ != nullptr) scripts_->OnLost(peer);
-}
-
-void ClusterNode::OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view frame) {
-  switch (TagOf(frame)) {
-    case PubSubTag::kAllNodes:
-    case PubSubTag::kAllNodesUrgent:
-      all_nodes_->OnFrame({from, boot}, frame);
-      return;
-    case PubSubTag::kModuleMessage:
-      return module_view_->OnFrame(from, frame);
-    case PubSubTag::kMonitorLine:
-      return monitors_->OnFrame(from, frame);
-    case PubSubTag::kScripts:
-    case PubSubTag::kScriptsOfTenant:
-      if (scripts_ != nullptr && scripts_->OnFrame(from, frame)) return;
-      break;
-    case PubSubTag::kMessage:
-    case PubSubTag::kMessageOfTenant:
-    case PubSubTag::kInterest:
-    case PubSubTag::kInterestChange:
-    case PubSubTag::kKeyspaceEvent:
-    case PubSubTag::kPartOfFrame:  // PeerFrames has joined all valid parts, and split all batches.
-    case PubSubTag::kBatch:
-    case PubSubTag::kNone:
-      break;
-  }
-  // Besides handling its own frames, the forwarder counts those that nobody accepts as bad.
-  forwarder_->OnFrame(from, boot, frame, env_.engine.now_ms);
-}
-
 void ClusterNode::StartSharedConfig() {
   const auto loaded_modules = [this] {
     std::vector<ledger::ModuleVersion> loaded;
@@ -336,12 +204,13 @@ void ClusterNode::StartSharedConfig() {
       std::make_unique<MemberConfig>(MemberConfig::Dependencies{.engine = env_.engine,
                                                                 .settings = env_.settings,
                                                                 .state = *state_,
-                                                                .nodes = *all_nodes_,
+                                                                .nodes = router_->nodes(),
                                                                 .log = env_.log,
                                                                 .loaded_modules = loaded_modules,
                                                                 .draw_secret = draw_secret});
-  load_ = std::make_unique<MemberLoad>(MemberLoad::Dependencies{
-      {env_.engine, *state_, *all_nodes_, causes_, env_.log}, env_.load, *control_, *shared_});
+  events_ = std::make_unique<MemberEvents>(MemberEvents::Dependencies{
+      env_.engine, *state_, router_->nodes(), *shared_, admin_->causes(), env_.log});
+  load_ = std::make_unique<MemberLoad>(env_, *state_, admin_->control(), events_->history());
 }
 
 void ClusterNode::ApplySharedConfig() { shared_->Start(HasCurrentAof(env_.engine.config)); }
@@ -355,53 +224,16 @@ void ClusterNode::StartSinglePort() {
       .links = {.network = env_.network,
                 .clock = env_.engine.clock,
                 .log = env_.log,
-                .secret = [this] { return module_view_->InternalSecret(); }},
+                .secret = [this] { return module_view().InternalSecret(); }},
       .bytes_of =
           [this](const slots::NodeId& node) { return UsedBytesOf(env_.engine, *state_, node); },
       .post = env_.executor.poster()});
   single_->OnPicture();
 }
 
-void ClusterNode::ForEachTarget(ChannelKind kind, std::string_view channel,
-                                absl::FunctionRef<void(const slots::NodeId&)> visit) {
-  const slots::SlotMap& map = state_->picture().Shown();
-  // A waiting node of a small cluster has a stream to each member that runs.
-  const bool needs_stream =
-      state_->picture().remembered != nullptr && !slots::IsLargeCluster(map.data().nodes.size());
-  const auto reach = [&](const slots::NodeId& node) {
-    if (node == state_->self_id() || !state_->IsUp(node)) return;
-    const PeerHealth* peer = needs_stream ? state_->FindPeer(node) : nullptr;
-    if (peer == nullptr || peer->connected) visit(node);
-  };
-  if (kind != ChannelKind::kShard) {
-    for (const slots::NodeInfo& node : map.data().nodes) reach(node.id);
-    return;
-  }
-  const slots::ShardInfo* shard = map.Owner(slots::HashSlot(channel));
-  if (shard == nullptr) return;
-  reach(shard->primary);
-  for (const slots::NodeId& replica : shard->replicas) reach(replica);
-}
-
-bool ClusterNode::Send(const slots::NodeId& to, std::string frame) {
-  const PeerHealth* const peer = state_->FindPeer(to);
-  uint32_t protocol = peer == nullptr ? 0 : peer->protocol;
-  // A forwarded beat may take long. Until then, the member has the oldest protocol that is known.
-  if (protocol == 0 && peer != nullptr && peer->on_demand)
-    protocol = std::min(state_->picture().protocol, bus::kProtocolVersion);
-  return frames_->Send(to, protocol, std::move(frame));
-}
-
-bool ClusterNode::IsMember(const slots::NodeId& node) {
-  return state_->picture().Shown().FindNode(node) != nullptr;
-}
-
-void ClusterNode::WantSpread() {
-  env_.executor.Post(lifetime_.Guard([this] { forwarder_->Spread(env_.engine.now_ms); }));
-}
-
 void ClusterNode::TakePicture() {
   state_->Refresh();
+  events_->Step(role_->loaded());
   load_->Step();
   shared_->Step();  // Before the role, because a new replica may need the cluster's masterauth.
   role_->FollowMap();
@@ -410,23 +242,9 @@ void ClusterNode::TakePicture() {
   // A new primary acknowledges nothing before those who are gone are out of the in-sync set.
   synced_writes_->Tick();
   if (libraries_ != nullptr) libraries_->Follow();
-  if (scripts_ != nullptr) scripts_->FollowTenants();
+  router_->FollowTenants();
   single_->OnPicture();
-  all_nodes_->Poll();
-  LogOutages();
-}
-
-void ClusterNode::LogOutages() {
-  const ClusterPicture& picture = state_->picture();
-  const int64_t now_ns = env_.engine.clock.MonotonicNanos();
-  const bool unformed = picture.Shown().assigned_slots() == 0 && picture.has_majority;
-  const OutageLog::Output out =
-      outages_.Step({.down_reason = state_->down_reason(),
-                     .lacks_lease = role_->ServesSlots() && !state_->HasLease(now_ns),
-                     .preparing = !role_->loaded() || unformed,
-                     .now_ms = now_ns / kNanosPerMilli});
-  if (!out.warning.empty()) env_.log.Warning(out.warning);
-  if (!out.notice.empty()) env_.log.Notice(out.notice);
+  router_->nodes().Poll();
 }
 
 void ClusterNode::OnLoaded(bool had_files) {
@@ -459,7 +277,7 @@ void ClusterNode::StartReconciler() {
     }));
   };
   declared_ = std::make_unique<DeclaredCluster>(
-      DeclaredCluster::Environment{*control_, *auth_, env_.engine.clock, on_activity},
+      DeclaredCluster::Environment{admin_->control(), *auth_, env_.engine.clock, on_activity},
       env_.engine.config);
   env_.settings.OnChange({"cluster-seeds", "cluster-auto-rebalance"}, [this](const Config& now) {
     declared_->Follow(now);
@@ -474,11 +292,9 @@ void ClusterNode::StartLibraries() {
   if (env_.engine.config.cluster_functions) {
     libraries_ = std::make_unique<functions::ClusterLibraries>(functions, *state_);
     functions.set_authority(libraries_.get());
-    scripts_ = std::make_unique<ScriptSharing>(
-        functions, *state_,
-        [this](const slots::NodeId& to, std::string frame) { return Send(to, std::move(frame)); });
+    router_->ShareScripts();
   }
-  control_->SetLibraries(&functions, libraries_.get());
+  admin_->control().SetLibraries(&functions, libraries_.get());
 }
 
 void ClusterNode::ScheduleFastTick() {
@@ -492,7 +308,7 @@ void ClusterNode::ScheduleFastTick() {
 }
 
 bool ClusterNode::HasTimedWork() const {
-  return state_->has_timed_work() || single_->has_timed_work() || frames_->has_backlog() ||
+  return state_->has_timed_work() || single_->has_timed_work() || router_->frames().has_backlog() ||
          migrations_->active();
 }
 
@@ -501,7 +317,7 @@ void ClusterNode::FastTick() {
   state_->EndWaitForMap();
   state_->RunLater();
   single_->Tick();
-  frames_->Tick();
+  router_->frames().Tick();
   if (migrations_->active()) migrations_->Tick();
   if (HasTimedWork()) ScheduleFastTick();
 }
@@ -534,25 +350,21 @@ void ClusterNode::Tick() {
   observer_->set_has_config_problems(!shared_->follower().problems().empty());
   observer_->set_disk(driver_->disk_condition());
   backups_->Tick();
+  events_->Step(role_->loaded());
   load_->Step();
   ReportCondition();
-  LogOutages();
   state_->EndWaitForLease();
   state_->EndWaitForMap();
   synced_writes_->Tick();
   own_proposals_->Tick(/*has_loaded=*/role_->loaded());
-  forwarder_->Tick(env_.engine.now_ms);
-  monitors_->Tick(members_->MonotonicMillis());
-  all_nodes_->Poll();
+  router_->Tick();
   if (libraries_ != nullptr) libraries_->Tick();
-  if (scripts_ != nullptr) scripts_->Tick();
-  frames_->ResetBusyLinks();
   if (HasTimedWork()) ScheduleFastTick();
 }
 
 void ClusterNode::TickWhileBusy() {
   driver_->DeliverUrgentFrames();
-  frames_->SendBatches();
+  router_->frames().SendBatches();
   if (env_.engine.turn_ns < next_busy_report_ns_) return;
   next_busy_report_ns_ = env_.engine.turn_ns + kBusyReportNanos;
   ReportCondition();
@@ -562,7 +374,7 @@ void ClusterNode::ReportCondition() {
   observer_->Tick();
   local_.report = observer_->OwnReport();
   driver_->Report(local_);
-  urgent_admin_->Tick();
+  admin_->Tick();
 }
 
 std::vector<admin::Finding> ClusterNode::Findings() const { return admin::Check(BuildView()); }

@@ -31,7 +31,7 @@ void UrgentAdmin::Tick() {
   const absl::Duration now = Uptime();
   const std::lock_guard<std::mutex> lock(mutex_);
   if (cached_.has_value() && now < cached_at_ + kKeepViewEvery) return;
-  cached_ = env_.build_view();
+  cached_ = build_view_();
   cached_at_ = now;
   overdue_at_ = now + kKeepViewEvery + absl::Milliseconds(env_.engine.config.cluster_node_timeout);
 }
@@ -43,7 +43,7 @@ EngineCallOptions UrgentAdmin::UntilStuck() {
 }
 
 absl::StatusOr<admin::ClusterView> UrgentAdmin::View() {
-  auto view = env_.executor.Call<absl::StatusOr<admin::ClusterView>>(env_.build_view, UntilStuck());
+  auto view = env_.executor.Call<absl::StatusOr<admin::ClusterView>>(build_view_, UntilStuck());
   if (!absl::IsDeadlineExceeded(view.status())) return view;
   const std::lock_guard<std::mutex> lock(mutex_);
   if (!cached_.has_value()) return view;
@@ -54,9 +54,7 @@ absl::StatusOr<admin::ClusterView> UrgentAdmin::View() {
 
 absl::StatusOr<admin::MemberSettings> UrgentAdmin::Settings() {
   return env_.executor.Call<absl::StatusOr<admin::MemberSettings>>(
-      [this] {
-        return GatherMemberSettings(env_.settings, env_.engine.access, env_.auth.secret());
-      },
+      [this] { return GatherMemberSettings(env_.settings, env_.engine.access, auth_.secret()); },
       UntilStuck());
 }
 

@@ -1,7 +1,7 @@
 // admin::UrgentControl over the engine thread.
 //
 // Calls reach a busy engine as urgent tasks. An engine that is stuck runs no task at all, so this
-// class keeps a recent view to show instead. Borrows everything in its environment.
+// class keeps a recent view to show instead. Borrows `env` and `auth`.
 #ifndef SLOTMESH_NODE_MEMBER_URGENT_ADMIN_H_
 #define SLOTMESH_NODE_MEMBER_URGENT_ADMIN_H_
 
@@ -12,27 +12,16 @@
 #include "absl/time/time.h"
 #include "admin/view/urgent_control.h"
 #include "gossip/bus/auth.h"
-#include "node/clients/client_table.h"
-#include "node/config/config_store.h"
-#include "node/engine/engine.h"
-#include "node/member/engine_executor.h"
-#include "slots/base/log.h"
+#include "node/member/member_environment.h"
 
 namespace slotmesh::node {
 
 class UrgentAdmin : public admin::UrgentControl {
  public:
-  struct Environment {
-    Engine& engine;
-    const ClientTable& clients;
-    ConfigStore& settings;
-    const bus::Authenticator& auth;
-    Log& log;
-    EngineExecutor& executor;
-    std::function<admin::ClusterView()> build_view;  // Engine thread.
-  };
-
-  explicit UrgentAdmin(Environment environment) : env_(std::move(environment)) {}
+  // `build_view` runs on the engine thread.
+  UrgentAdmin(const MemberEnvironment& env, const bus::Authenticator& auth,
+              std::function<admin::ClusterView()> build_view)
+      : env_(env), auth_(auth), build_view_(std::move(build_view)) {}
 
   // Renews the cached view if it is due. Engine thread, several times a second.
   void Tick();
@@ -48,7 +37,9 @@ class UrgentAdmin : public admin::UrgentControl {
   absl::StatusOr<bool> KillScript();
   absl::StatusOr<admin::Unblocked> AdmitClients();
 
-  const Environment env_;
+  const MemberEnvironment& env_;
+  const bus::Authenticator& auth_;
+  const std::function<admin::ClusterView()> build_view_;
   std::mutex mutex_;  // Guards the three fields below.
   std::optional<admin::ClusterView> cached_;
   absl::Duration cached_at_;  // Both are values of Uptime().

@@ -6,8 +6,8 @@
 // members. None of this is needed for serving, so a failure only loses events.
 //
 // Engine thread only. Borrows its dependencies.
-#ifndef SLOTMESH_NODE_MEMBER_MEMBER_EVENTS_H_
-#define SLOTMESH_NODE_MEMBER_MEMBER_EVENTS_H_
+#ifndef SLOTMESH_NODE_MEMBER_EVENTS_MEMBER_EVENTS_H_
+#define SLOTMESH_NODE_MEMBER_EVENTS_MEMBER_EVENTS_H_
 
 #include <chrono>
 #include <cstdint>
@@ -17,8 +17,9 @@
 
 #include "admin/load/events.h"
 #include "node/cluster/serving/cluster_state.h"
+#include "node/cluster/serving/outage_log.h"
 #include "node/engine/all_nodes.h"
-#include "node/member/event_causes.h"
+#include "node/member/events/event_causes.h"
 #include "node/threads/paced_writer.h"
 #include "slots/base/log.h"
 #include "slots/ledger/log_disk.h"
@@ -37,6 +38,7 @@ class MemberEvents {
     const Engine& engine;
     ClusterState& state;
     AllNodes& nodes;
+    SharedChanges& changes;
     EventCauses& causes;
     Log& log;
   };
@@ -46,16 +48,21 @@ class MemberEvents {
 
   const admin::EventHistory& history() const { return history_; }
   // Call after the engine has taken up a picture, and several times a second.
-  void Step();
+  void Step(bool has_loaded);
+  // For the commands of clients.
+  SharedChanges& changes() { return changes_; }
 
  private:
   void Record(const ClusterPicture& before, const ClusterPicture& after);
+  void LogOutages(bool has_loaded);
   void Fetch();
   void SendCaused();
   void Merge(const std::optional<admin::EventHistory>& other);
   bool Save(const admin::EventHistory& history);  // On the writer's thread.
 
   const Dependencies deps_;
+  ExplainedChanges changes_{deps_.engine, deps_.changes, deps_.causes};
+  OutageLog outages_;
   admin::EventHistory history_;
   admin::EventHistory caused_;  // Not sent yet.
   int64_t send_at_ns_ = 0;
@@ -69,4 +76,4 @@ class MemberEvents {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_MEMBER_MEMBER_EVENTS_H_
+#endif  // SLOTMESH_NODE_MEMBER_EVENTS_MEMBER_EVENTS_H_

@@ -1,11 +1,11 @@
-#include "node/member/member_events.h"
+#include "node/member/events/member_events.h"
 
 #include <filesystem>
 #include <utility>
 #include <vector>
 
 #include "node/cluster/control/node_record.h"
-#include "node/member/event_finder.h"
+#include "node/member/events/event_finder.h"
 #include "slots/base/strings.h"
 #include "slots/base/time_units.h"
 #include "slots/cluster_size.h"
@@ -34,7 +34,8 @@ MemberEvents::MemberEvents(const Dependencies& dependencies) : deps_(dependencie
   }
 }
 
-void MemberEvents::Step() {
+void MemberEvents::Step(bool has_loaded) {
+  LogOutages(has_loaded);
   const int64_t now_ns = deps_.engine.turn_ns;
   const std::shared_ptr<const ClusterPicture>& picture = deps_.state.shared_picture();
   const slots::LogId& log = picture->map->version().log;
@@ -51,6 +52,19 @@ void MemberEvents::Step() {
   if (!fetch_at_ns_.has_value() || now_ns < *fetch_at_ns_ || !picture->has_majority) return;
   fetch_at_ns_.reset();
   Fetch();
+}
+
+void MemberEvents::LogOutages(bool has_loaded) {
+  const ClusterPicture& picture = deps_.state.picture();
+  const int64_t now_ns = deps_.engine.clock.MonotonicNanos();
+  const bool unformed = picture.Shown().assigned_slots() == 0 && picture.has_majority;
+  const OutageLog::Output out = outages_.Step(
+      {.down_reason = deps_.state.down_reason(),
+       .lacks_lease = deps_.engine.role->ServesSlots() && !deps_.state.HasLease(now_ns),
+       .preparing = !has_loaded || unformed,
+       .now_ms = now_ns / kNanosPerMilli});
+  if (!out.warning.empty()) deps_.log.Warning(out.warning);
+  if (!out.notice.empty()) deps_.log.Notice(out.notice);
 }
 
 void MemberEvents::Record(const ClusterPicture& before, const ClusterPicture& after) {

@@ -1,4 +1,4 @@
-#include "node/member/event_causes.h"
+#include "node/member/events/event_causes.h"
 
 #include "node/engine/access_control.h"
 #include "slots/base/plain_text.h"

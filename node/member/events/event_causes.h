@@ -1,8 +1,8 @@
 // The operations that are running on this node, which explain the events that it sees meanwhile.
 //
 // Thread-safe.
-#ifndef SLOTMESH_NODE_MEMBER_EVENT_CAUSES_H_
-#define SLOTMESH_NODE_MEMBER_EVENT_CAUSES_H_
+#ifndef SLOTMESH_NODE_MEMBER_EVENTS_EVENT_CAUSES_H_
+#define SLOTMESH_NODE_MEMBER_EVENTS_EVENT_CAUSES_H_
 
 #include <memory>
 #include <mutex>
@@ -49,4 +49,4 @@ class ExplainedChanges final : public SharedChanges {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_MEMBER_EVENT_CAUSES_H_
+#endif  // SLOTMESH_NODE_MEMBER_EVENTS_EVENT_CAUSES_H_

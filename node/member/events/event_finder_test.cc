@@ -1,4 +1,4 @@
-#include "node/member/event_finder.h"
+#include "node/member/events/event_finder.h"
 
 #include <string>
 #include <vector>

@@ -1,6 +1,6 @@
 // Derives a cluster's events from two of its pictures. Pure.
-#ifndef SLOTMESH_NODE_MEMBER_EVENT_FINDER_H_
-#define SLOTMESH_NODE_MEMBER_EVENT_FINDER_H_
+#ifndef SLOTMESH_NODE_MEMBER_EVENTS_EVENT_FINDER_H_
+#define SLOTMESH_NODE_MEMBER_EVENTS_EVENT_FINDER_H_
 
 #include <vector>
 
@@ -16,4 +16,4 @@ std::vector<admin::ClusterEvent> FindEvents(const ClusterPicture& before,
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_MEMBER_EVENT_FINDER_H_
+#endif  // SLOTMESH_NODE_MEMBER_EVENTS_EVENT_FINDER_H_
