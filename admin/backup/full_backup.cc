@@ -14,7 +14,7 @@
 #include "admin/repository/contents.h"
 #include "admin/repository/names.h"
 #include "admin/repository/stored_file.h"
-#include "admin/restore/backup_calls.h"
+#include "admin/resp/backup_calls.h"
 #include "admin/session/advice.h"
 #include "node/threads/in_parallel.h"
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "admin/restore/backup_calls.h"
+#include "admin/resp/backup_calls.h"
 #include "admin/session/session.h"
 
 namespace slotmesh::admin {

@@ -1,7 +1,7 @@
 #include "admin/backup/shard_snapshot.h"
 
 #include "absl/strings/str_cat.h"
-#include "admin/restore/backup_calls.h"
+#include "admin/resp/backup_calls.h"
 #include "node/resp/request_text.h"
 
 namespace slotmesh::admin {

@@ -23,6 +23,7 @@ cc_folder(
         "//admin/session",
         "//admin/store",
         "//admin/view",
+        "//admin/writer",
         "//gossip/bus",
         "//node/cluster/link",
         "//node/config",

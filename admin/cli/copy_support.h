@@ -7,7 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "admin/cli/invocation.h"
-#include "admin/import/writer.h"
+#include "admin/writer/writer.h"
 
 namespace slotmesh::admin {
 

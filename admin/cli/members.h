@@ -13,7 +13,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
-#include "admin/cli/stop_claim.h"
+#include "admin/cli/change/stop_claim.h"
 #include "admin/rpc/client.h"
 #include "node/threads/in_parallel.h"
 

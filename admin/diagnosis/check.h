@@ -1,8 +1,9 @@
 // The diagnosis of a cluster: a pure function of what one member knows.
 //
 // `slotmesh check`, `slotmesh status`, the console, /healthz, the metrics and CLUSTER INFO all
-// show its result. The command line adds what it learns from each member (admin/cli/diagnosis.h).
-// For n members it costs O(n log n), plus O(n) for each member that is down.
+// show its result. The command line adds what it learns from each member
+// (admin/cli/view/diagnosis.h). For n members it costs O(n log n), plus O(n) for each member that
+// is down.
 #ifndef SLOTMESH_ADMIN_DIAGNOSIS_CHECK_H_
 #define SLOTMESH_ADMIN_DIAGNOSIS_CHECK_H_
 

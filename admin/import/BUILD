@@ -5,6 +5,7 @@ cc_folder(
     deps = [
         "//admin/resp",
         "//admin/view",
+        "//admin/writer",
         "//node/codec",
         "//node/data",
         "//node/resp",

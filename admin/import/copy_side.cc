@@ -4,8 +4,8 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "admin/import/routes.h"
 #include "admin/import/source.h"
+#include "admin/resp/layout.h"
 
 namespace slotmesh::admin {
 

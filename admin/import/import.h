@@ -16,9 +16,9 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "admin/import/differences.h"
-#include "admin/import/routes.h"
 #include "admin/import/source.h"
-#include "admin/import/writer.h"
+#include "admin/resp/layout.h"
+#include "admin/writer/writer.h"
 
 namespace slotmesh::admin {
 

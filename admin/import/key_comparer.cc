@@ -7,7 +7,7 @@
 
 #include "admin/import/key_names.h"
 #include "admin/import/pacer.h"
-#include "admin/import/partial_key.h"
+#include "admin/writer/partial_key.h"
 #include "node/threads/in_parallel.h"
 #include "slots/hash_slot.h"
 

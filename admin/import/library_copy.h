@@ -14,8 +14,8 @@
 #include "absl/types/span.h"
 #include "admin/import/copy_side.h"
 #include "admin/import/key_match.h"
-#include "admin/import/writer.h"
 #include "admin/resp/locate.h"
+#include "admin/writer/writer.h"
 
 namespace slotmesh::admin {
 

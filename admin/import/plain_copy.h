@@ -20,14 +20,6 @@ using AskSource = absl::FunctionRef<absl::StatusOr<node::ReplyValue>(std::vector
 // The number of elements that one command asks for.
 inline constexpr int kElementsPerPage = 1000;
 
-// Gives an intact payload of an unknown RDB version the newest known version of the same server.
-// Servers never change the meaning of a form, so RESTORE then refuses only the new forms.
-void RelabelNewerPayload(std::string* payload);
-
-// Rewrites a hash whose fields expire from Valkey's form to that of Redis 7.4 and later. False,
-// with the payload unchanged, for any other value.
-bool RewriteHashForRedis(std::string* payload);
-
 // Reads a string, list, set, sorted set, hash or stream with ordinary commands, and returns a
 // payload for RESTORE. It is empty if the key does not exist. UNIMPLEMENTED names any other type.
 absl::StatusOr<std::string> ReadAsPayload(const std::string& key, AskSource ask);

@@ -26,7 +26,7 @@
 #include "admin/import/read_limits.h"
 #include "admin/import/source.h"
 #include "admin/import/suspects.h"
-#include "admin/import/writer.h"
+#include "admin/writer/writer.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {

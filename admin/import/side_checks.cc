@@ -5,8 +5,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "admin/import/partial_key.h"
 #include "admin/view/info_fields.h"
+#include "admin/writer/partial_key.h"
 
 namespace slotmesh::admin {
 namespace {

@@ -11,6 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "admin/import/plain_copy.h"
 #include "admin/view/info_fields.h"
+#include "admin/writer/payload_forms.h"
 #include "node/resp/request_text.h"
 
 namespace slotmesh::admin {

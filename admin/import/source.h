@@ -20,21 +20,11 @@
 #include "absl/types/span.h"
 #include "admin/import/change_feed.h"
 #include "admin/import/patient_client.h"
-#include "admin/import/routes.h"
+#include "admin/resp/layout.h"
 #include "admin/view/info_fields.h"
+#include "admin/writer/key_state.h"
 
 namespace slotmesh::admin {
-
-// What a key holds now.
-struct KeyState {
-  int database = 0;
-  std::string key;
-  std::string payload;        // Of DUMP; empty: there is no such key.
-  int64_t ttl_ms = 0;         // 0: none.
-  bool absolute_ttl = false;  // `ttl_ms` is a Unix time.
-  bool is_text = false;       // `payload` is the value of a string, which SET takes faster.
-  std::optional<slots::Slot> slot = {};  // The hash slot of `key`, if it is known already.
-};
 
 // Returns the databases that INFO lists with keys.
 absl::StatusOr<std::vector<int>> ListDatabases(RespClient& client);

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "admin/import/routes.h"
+#include "admin/resp/layout.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {

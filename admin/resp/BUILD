@@ -6,6 +6,7 @@ cc_folder(
     name = "resp",
     optimise = COLD,
     deps = [
+        "//admin/repository",
         "//admin/view",
         "//node/resp",
         "//node/tls",

@@ -10,6 +10,7 @@ cc_folder(
         "//admin/rpc",
         "//admin/session",
         "//admin/view",
+        "//admin/writer",
         "//functions/engine",
         "//node/cluster/link",
         "//node/codec",

@@ -13,7 +13,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "admin/import/import.h"
-#include "admin/import/writer.h"
+#include "admin/writer/writer.h"
 
 namespace slotmesh::admin {
 

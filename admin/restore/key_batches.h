@@ -11,7 +11,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "admin/import/import.h"
-#include "admin/import/writer.h"
+#include "admin/writer/writer.h"
 #include "node/keyspace/entry.h"
 
 namespace slotmesh::admin {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <utility>
 
-#include "admin/import/encoded_value.h"
+#include "admin/writer/encoded_value.h"
 #include "node/keyspace/entry.h"
 #include "node/types/value_type.h"
 

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "admin/import/writer.h"
 #include "admin/repository/records.h"
-#include "admin/restore/backup_calls.h"
+#include "admin/resp/backup_calls.h"
 #include "admin/session/session.h"
+#include "admin/writer/writer.h"
 #include "slots/whole_slots.h"
 
 namespace slotmesh::admin {

@@ -1,4 +1,4 @@
-// A member's announcement that a tool is about to stop it (admin/cli/stop_claim.h).
+// A member's announcement that a tool is about to stop it (admin/cli/change/stop_claim.h).
 //
 // The announcement ends with the process. It also expires, in case the tool has died. Thread-safe.
 #ifndef SLOTMESH_ADMIN_SERVICE_PLANNED_STOP_H_

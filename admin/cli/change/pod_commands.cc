@@ -1,0 +1,148 @@
+// slotmesh pod-stop and pod-zone, which a Kubernetes pod runs.
+#include <algorithm>
+#include <fstream>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "admin/cli/change/kubernetes.h"
+#include "admin/cli/change/pod_stop.h"
+#include "admin/cli/commands.h"
+#include "admin/cli/members.h"
+#include "admin/declared/declaration.h"
+#include "admin/session/advice.h"
+
+namespace slotmesh::admin {
+namespace {
+
+Option ServiceAccountOption(std::string* folder) {
+  return {.name = "--service-account",
+          .value = folder,
+          .help = "Folder with the pod's token, ca.crt and namespace (default: Kubernetes')",
+          .completes = Completes::kDirectory};
+}
+
+struct PodStopArguments {
+  std::string pod;
+  std::string service_account = kServiceAccountFolder;
+  double linger_seconds = 5;
+};
+
+absl::StatusOr<bool> ScaleDown(AdminClient& client, uint32_t ordinal_limit) {
+  wire::ScaleDownRequest request;
+  request.set_ordinal_limit(ordinal_limit);
+  const auto reply = client.Call<wire::ScaleDownReply>(request);
+  if (!reply.ok()) return reply.status();
+  return reply->left();
+}
+
+absl::Status TakeOver(Members& members, const wire::Node& replica) {
+  return members.With(replica, [](AdminClient& client) {
+    return client.Change(wire::FailoverRequest(), [](const wire::Progress&) {});
+  });
+}
+
+std::string ClaimOwnStop(AdminClient& client, Members& members) {
+  const absl::StatusOr<wire::ClusterStatus> status = client.Status();
+  if (!status.ok()) return "";
+  const auto self = std::ranges::find_if(status->nodes(), &wire::Node::myself);
+  return self == status->nodes().end() ? "" : ClaimStop(*status, *self, members.ForStopClaims());
+}
+
+int PodStop(const Invocation& cli, const PodStopArguments& args) {
+  const std::string pod =
+      args.pod.empty() ? cli.environment.getenv("HOSTNAME").value_or("") : args.pod;
+  const std::string name(NameIn(pod));
+  const std::optional<uint32_t> ordinal = OrdinalOf(name);
+  if (!ordinal.has_value()) {
+    return cli.Fail(absl::InvalidArgumentError(absl::StrCat(
+        "'", pod, "' is not the name of a StatefulSet's pod: give --pod NAME-ORDINAL")));
+  }
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  Members members(*session->auth);
+  const KubernetesAccess access{cli.environment, args.service_account, cli.connect.timeout()};
+  const PodStopEnvironment environment{
+      .read_limit = [&] { return ReadOrdinalLimit(access, name.substr(0, name.rfind('-'))); },
+      .scale_down = [&](uint32_t limit) { return ScaleDown(*session->client, limit); },
+      .status = [&] { return session->client->Status(); },
+      .take_over = [&](const wire::Node& replica) { return TakeOver(members, replica); },
+      .claim_stop = [&] { return ClaimOwnStop(*session->client, members); },
+      .report = [&](const std::string& line) { cli.ForText().out(line + "\n"); },
+      .now = cli.environment.now,
+      .sleep = cli.environment.sleep};
+  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
+    const auto result = PrepareToStop(*ordinal, absl::Seconds(args.linger_seconds), environment);
+    if (!result.ok()) return result.status();
+    wire::Progress done;
+    done.set_phase("done");
+    done.set_text(*result);
+    done.set_finished(true);
+    on_progress(done);
+    return absl::OkStatus();
+  });
+}
+
+Subcommand PodStopCommand() {
+  const auto args = std::make_shared<PodStopArguments>();
+  return {
+      .name = "pod-stop",
+      .summary = "A Kubernetes stop hook: hand over, or leave the cluster in a scale-down",
+      .options = {{.name = "--pod", .value = &args->pod, .help = "The pod's name (or HOSTNAME)"},
+                  ServiceAccountOption(&args->service_account),
+                  {.name = "--linger",
+                   .value = &args->linger_seconds,
+                   .help = "Seconds for which a member that stays still redirects clients",
+                   .non_negative = true,
+                   .shows_default = true}},
+      .action = WithArguments(&PodStop, args),
+  };
+}
+
+struct PodZoneArguments {
+  std::string node;
+  std::string file;
+  std::string service_account = kServiceAccountFolder;
+};
+
+int PodZone(const Invocation& cli, const PodZoneArguments& args) {
+  const auto zone =
+      ReadZone({cli.environment, args.service_account, cli.connect.timeout()}, args.node);
+  if (!zone.ok()) {
+    return cli.Fail(
+        WithAdvice(zone.status(), "Without this step, set availability-zone yourself."));
+  }
+  const std::string line = absl::StrCat("availability-zone \"", *zone, "\"\n");
+  if (!args.file.empty() && !(std::ofstream(args.file) << line << std::flush)) {
+    return cli.Fail(absl::FailedPreconditionError(
+        absl::StrCat("cannot write ", args.file, ": give a file on a writable volume")));
+  }
+  cli.environment.out(cli.json ? absl::StrCat("{\"zone\": \"", *zone, "\"}\n") : line);
+  return kExitOk;
+}
+
+Subcommand PodZoneCommand() {
+  const auto args = std::make_shared<PodZoneArguments>();
+  return {
+      .name = "pod-zone",
+      .summary = "Print the availability-zone directive for a Kubernetes node",
+      .options = {{.name = "machine",
+                   .value = &args->node,
+                   .help = "The Kubernetes node, as in the pod's spec.nodeName",
+                   .required = true},
+                  {.name = "--file",
+                   .value = &args->file,
+                   .help = "Also write the directive to this file",
+                   .completes = Completes::kFile},
+                  ServiceAccountOption(&args->service_account)},
+      .action = WithArguments(&PodZone, args),
+  };
+}
+
+}  // namespace
+
+std::vector<Subcommand> PodCommands() { return {PodStopCommand(), PodZoneCommand()}; }
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,275 @@
+// slotmesh status, nodes, slots, accept-empty, check, unblock, watch, logs.
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "admin/cli/commands.h"
+#include "admin/cli/live_view.h"
+#include "admin/cli/members.h"
+#include "admin/cli/render.h"
+#include "admin/cli/view/diagnosis.h"
+#include "admin/cli/view/standalone.h"
+#include "admin/cli/view/survey.h"
+#include "admin/session/advice.h"
+#include "admin/session/blocked_node.h"
+
+namespace slotmesh::admin {
+namespace {
+
+using TextRenderer = std::string (*)(const wire::ClusterStatus&, size_t width);
+using JsonRenderer = std::string (*)(const wire::ClusterStatus&);
+
+absl::StatusOr<Session> ConnectToView(const Invocation& cli) {
+  return ConnectEvenIfBlocked("", /*any_member=*/true, cli.connect, cli.environment);
+}
+
+// For the commands that show no findings.
+int ShowMembers(const Invocation& cli, TextRenderer as_text, JsonRenderer as_json) {
+  const auto session = ConnectToView(cli);
+  auto status = session.ok() ? session->client->Status() : session.status();
+  if (!status.ok()) return cli.Fail(status.status());
+  Members(*session->auth).Complete(&*status);
+  cli.environment.out(cli.json ? as_json(*status) : as_text(*status, cli.terminal_width()));
+  return kExitOk;
+}
+
+int Nodes(const Invocation& cli) { return ShowMembers(cli, &NodesText, &NodesJson); }
+int Slots(const Invocation& cli) { return ShowMembers(cli, &SlotsText, &SlotsJson); }
+
+absl::StatusOr<wire::ClusterStatus> SurveyOnce(const Invocation& cli) {
+  const auto session = ConnectToView(cli);
+  if (const auto node = StandaloneNodeIn(session.status()))
+    return SurveyStandalone(*node, cli.connect);
+  if (!session.ok()) return session.status();
+  Members members(*session->auth);
+  return SurveyCluster(*session, members, cli.connect, cli.environment);
+}
+
+int Status(const Invocation& cli) {
+  const auto status = SurveyOnce(cli);
+  if (!status.ok()) return cli.Fail(status.status());
+  cli.environment.out(cli.json ? StatusJson(*status) : StatusText(*status, cli.terminal_width()));
+  return kExitOk;
+}
+
+// The positional argument of a command that acts on one node itself.
+Option OwnMemberOption(std::string* member) {
+  return {.name = "member",
+          .value = member,
+          .help = "The node (default: --node, which must then name only one)",
+          .completes = Completes::kMember};
+}
+
+struct AcceptEmptyArguments {
+  std::string member;
+  bool accept_data_loss = false;
+};
+
+int AcceptEmpty(const Invocation& cli, const AcceptEmptyArguments& args) {
+  const auto session = ConnectToNamed(args.member, cli.connect, cli.environment);
+  if (!session.ok()) return cli.Fail(session.status());
+  wire::AcceptEmptyRequest request;
+  request.set_accept_data_loss(args.accept_data_loss);
+  const auto reply = session->client->Call<wire::AcceptEmptyReply>(request);
+  if (!reply.ok()) return cli.Fail(reply.status());
+  if (reply->successor().empty()) {
+    cli.environment.out(cli.json
+                            ? FieldsJson({{"accepted", true}})
+                            : "The node serves its slots from now on, without what was in them.\n");
+    return kExitOk;
+  }
+  const std::string name =
+      NodeName(session->client->Status().value_or(wire::ClusterStatus()), reply->successor());
+  cli.environment.out(cli.json ? FieldsJson({{"accepted", true}, {"successor", reply->successor()}})
+                               : "The replica " + name +
+                                     " still holds keys, so it has taken over the slots.\n");
+  return kExitOk;
+}
+
+Subcommand AcceptEmptyCommand() {
+  const auto args = std::make_shared<AcceptEmptyArguments>();
+  return {
+      .name = "accept-empty",
+      .summary = "Let a node serve its slots although it came up without their data",
+      .options = {OwnMemberOption(&args->member),
+                  {.name = "--accept-data-loss",
+                   .value = &args->accept_data_loss,
+                   .help = "Even if a replica still holds keys, which it then discards"}},
+      .action = WithArguments(&AcceptEmpty, args),
+  };
+}
+
+int Check(const Invocation& cli) {
+  const auto status = SurveyOnce(cli);
+  const std::optional<HostPort> asked = SoleAddress("", cli.connect);
+  wire::CheckReply reply;
+  if (status.ok()) {
+    *reply.mutable_findings() = status->findings();
+    reply.set_nodes(std::ranges::count_if(
+        status->nodes(), [](const wire::Node& node) { return node.health() != "joining"; }));
+    reply.set_assigned_slots(status->assigned_slots());
+    if (status->has_backup_age_seconds())
+      reply.set_backup_age_seconds(status->backup_age_seconds());
+  } else if (asked.has_value() && absl::IsResourceExhausted(status.status()) &&
+             !AdviceOf(status.status()).empty()) {
+    *reply.add_findings() = FindingOfRefusal(*asked, status.status());
+  } else {
+    return cli.Fail(status.status());
+  }
+  cli.environment.out(
+      cli.json ? CheckJson(reply)
+               : CheckText(reply, status.ok() && status->standalone(), cli.terminal_width()));
+  for (const wire::Finding& finding : reply.findings()) {
+    if (finding.severity() == wire::Finding::ERROR) return kExitFailed;
+  }
+  return kExitOk;
+}
+
+std::string UnblockedText(const wire::UnblockReply& done) {
+  std::string text;
+  if (done.killed_script()) text += "The busy script is killed.\n";
+  if (done.ended_pause()) text += "The pause has ended.\n";
+  if (done.maxclients() != 0) {
+    absl::StrAppend(&text, "maxclients is now ", done.maxclients(),
+                    ". To keep that after a restart, change the configuration file.\n");
+  }
+  return text.empty() ? "The node is not busy, paused or at maxclients.\n" : text;
+}
+
+struct UnblockArguments {
+  std::string member;
+};
+
+int Unblock(const Invocation& cli, const UnblockArguments& args) {
+  const auto session =
+      ConnectEvenIfBlocked(args.member, /*any_member=*/false, cli.connect, cli.environment);
+  if (!session.ok()) return cli.Fail(session.status());
+  const auto done = session->client->Call<wire::UnblockReply>(wire::UnblockRequest());
+  if (!done.ok()) return cli.Fail(done.status());
+  cli.environment.out(cli.json
+                          ? FieldsJson({{"killed_script", done->killed_script()},
+                                        {"ended_pause", done->ended_pause()},
+                                        {"maxclients", static_cast<int64_t>(done->maxclients())}})
+                          : UnblockedText(*done));
+  return kExitOk;
+}
+
+Subcommand UnblockCommand() {
+  const auto args = std::make_shared<UnblockArguments>();
+  return {
+      .name = "unblock",
+      .summary = "Kill a node's busy script, end its CLIENT PAUSE, and raise a reached maxclients",
+      .options = {OwnMemberOption(&args->member)},
+      .action = WithArguments(&Unblock, args),
+  };
+}
+
+// Shows the status until the count is reached or the member fails. Counts the looks in *seen.
+// Each look is a call with a timeout, so a member that hangs cannot leave an old status on display.
+absl::Status WatchMember(const Invocation& cli, const LiveArguments& args, int64_t* seen) {
+  const auto session = ConnectToView(cli);
+  const std::optional<HostPort> standalone = StandaloneNodeIn(session.status());
+  if (!session.ok() && !standalone) return session.status();
+  std::optional<Members> members;
+  if (session.ok()) members.emplace(*session->auth);
+  for (;;) {
+    const auto status = standalone
+                            ? SurveyStandalone(*standalone, cli.connect)
+                            : SurveyCluster(*session, *members, cli.connect, cli.environment);
+    if (!status.ok()) return status.status();
+    if (cli.json) cli.environment.out(StatusJson(*status));
+    if (!cli.json) ShowLook(cli, *seen, StatusText(*status, cli.terminal_width()));
+    if (++*seen == args.count) return absl::OkStatus();
+    cli.environment.sleep(absl::Seconds(args.interval_seconds));
+  }
+}
+
+// Continues with the next member of --node when the watched one stops answering.
+int Watch(const Invocation& cli, const LiveArguments& args) {
+  for (int64_t seen = 0;;) {
+    const int64_t seen_before = seen;
+    const absl::Status status = WatchMember(cli, args, &seen);
+    if (status.ok()) return kExitOk;
+    if (seen == seen_before || !IsUnreachable(status)) return cli.Fail(status);
+  }
+}
+
+Subcommand WatchCommand() {
+  const auto args = std::make_shared<LiveArguments>();
+  return {
+      .name = "watch",
+      .summary = "The status, again and again",
+      .options = LiveOptions(args.get()),
+      .action = WithArguments(&Watch, args),
+      .read_only = true,
+  };
+}
+
+struct LogsArguments {
+  std::string member;
+  int lines = 100;
+  bool follow = false;
+};
+
+int Logs(const Invocation& cli, const LogsArguments& args) {
+  const auto session =
+      ConnectEvenIfBlocked(args.member, /*any_member=*/false, cli.connect, cli.environment);
+  wire::LogsRequest request;
+  request.set_lines(static_cast<uint32_t>(args.lines));
+  request.set_follow(args.follow);
+  const auto show = [&](const wire::LogLine& line) {
+    cli.environment.out(cli.json ? LogLineJson(line) : LogLineText(line));
+    return true;
+  };
+  absl::Status status = session.status();
+  if (session.ok()) {
+    status = session->client->Stream<wire::LogLine>(request, show);
+  } else if (const std::optional<HostPort> node = StandaloneNodeIn(status)) {
+    status = ReadStandaloneLog(*node, request, cli.connect, cli.environment, show);
+  }
+  return status.ok() ? kExitOk : cli.Fail(status);
+}
+
+Subcommand LogsCommand() {
+  const auto args = std::make_shared<LogsArguments>();
+  return {
+      .name = "logs",
+      .summary = "A member's latest log lines",
+      .options = {OwnMemberOption(&args->member),
+                  {.name = "--lines",
+                   .value = &args->lines,
+                   .help = "How many",
+                   .range = Option::Range{1, 10'000},
+                   .shows_default = true},
+                  {.name = "-f,--follow", .value = &args->follow, .help = "And those to come"}},
+      .action = WithArguments(&Logs, args),
+      .read_only = true,
+  };
+}
+
+}  // namespace
+
+std::vector<Subcommand> ViewCommands() {
+  return {
+      {.name = "status",
+       .summary = "The cluster at a glance",
+       .action = &Status,
+       .read_only = true},
+      {.name = "nodes", .summary = "All members", .action = &Nodes, .read_only = true},
+      {.name = "slots", .summary = "Who owns which slots", .action = &Slots, .read_only = true},
+      AcceptEmptyCommand(),
+      {.name = "check",
+       .summary = "What is wrong, and what to do about it",
+       .action = &Check,
+       .read_only = true},
+      UnblockCommand(),
+      WatchCommand(),
+      LogsCommand(),
+  };
+}
+
+}  // namespace slotmesh::admin

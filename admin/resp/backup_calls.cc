@@ -1,0 +1,49 @@
+#include "admin/resp/backup_calls.h"
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_split.h"
+
+namespace slotmesh::admin {
+
+absl::Status StatusOfReply(const HostPort& node, const absl::StatusOr<node::ReplyValue>& reply) {
+  if (!reply.ok()) return About(node, reply.status());
+  if (!reply->is_error()) return absl::OkStatus();
+  const std::string& error = reply->text;
+  if (error.starts_with("ERR unknown command")) {
+    const std::vector<std::string> quoted = absl::StrSplit(error, absl::ByAnyChar("'`"));
+    if (quoted.size() > 1 && !absl::EqualsIgnoreCase(quoted[1], "serverbackup")) {
+      return absl::UnimplementedError(ToText(node) + " lacks the command " + quoted[1] +
+                                      ", which rename-command may have hidden");
+    }
+    return absl::UnimplementedError(ToText(node) +
+                                    " has no backups. It runs an older release, is no slotmesh "
+                                    "node, or has renamed SERVERBACKUP");
+  }
+  if (IsTransientError(error)) return About(node, absl::UnavailableError(error));
+  return FromError(node, error);
+}
+
+absl::StatusOr<backup::Layout> LayoutFinder::Ask() {
+  absl::Status first;
+  for (const HostPort& member : std::vector(members_)) {
+    absl::StatusOr<RespClient> client = open_(member);
+    absl::StatusOr<backup::Layout> layout =
+        client.ok() ? AskForRecord<backup::Layout>(member, *client, "LAYOUT") : client.status();
+    first.Update(layout.status());
+    if (!layout.ok()) continue;
+    members_ = {member};
+    const auto complete = [&](backup::NodeAddress& address) {
+      if (address.host.empty()) address.host = member.host;
+      if (address.port != 0) members_.push_back(ToHostPort(address));
+      if (address.port == 0) address.port = member.port;
+    };
+    for (backup::ShardLayout& shard : layout->shards) {
+      complete(shard.primary);
+      for (backup::NodeAddress& replica : shard.replicas) complete(replica);
+    }
+    return layout;
+  }
+  return first;
+}
+
+}  // namespace slotmesh::admin
