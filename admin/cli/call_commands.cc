@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/render_reply.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/session/connect.h"
@@ -66,8 +67,7 @@ std::vector<const wire::Node*> ChooseMembers(const wire::ClusterStatus& status,
                                              const CallArguments& args) {
   std::vector<const wire::Node*> members;
   for (const wire::Node& node : status.nodes()) {
-    if (args.all || (args.primaries && node.role() == "primary") ||
-        (args.replicas && node.role() == "replica"))
+    if (args.all || (args.primaries && IsPrimary(node)) || (args.replicas && IsReplica(node)))
       members.push_back(&node);
   }
   std::ranges::sort(members, {}, [](const wire::Node* node) {

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/table.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "admin/view/json_output.h"
 #include "slots/base/plain_text.h"
@@ -93,7 +94,7 @@ ConfigDiff CompareConfigs(const std::vector<Members::Answer<wire::ConfigReply>>&
     for (const ReportedSetting& setting : reply->settings()) {
       // An arbiter holds no data, so only what the cluster sets matters there.
       const bool matters =
-          node->role() != "arbiter" || (setting.shared() && !setting.origin().empty());
+          RoleOf(*node) != NodeRole::kArbiter || (setting.shared() && !setting.origin().empty());
       if (!setting.shareable() || !matters) continue;
       SettingHolders& holders = settings[setting.name()];
       holders.by_variant[{setting.value(), setting.digest(), ShownOrigin(setting)}].push_back(

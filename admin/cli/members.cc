@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "admin/resp/locate.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "node/threads/in_parallel.h"
 
@@ -59,7 +60,7 @@ StopClaimEnvironment Members::ForStopClaims() {
 void Members::Complete(wire::ClusterStatus* status) {
   std::vector<std::pair<wire::Node*, AdminClient*>> asked;
   for (wire::Node& node : *status->mutable_nodes()) {
-    if (node.myself() || node.health() != "online" || node.bus_port() == 0) continue;
+    if (node.myself() || !IsOnline(node) || node.bus_port() == 0) continue;
     if (AdminClient* const client = ClientOf(node)) asked.emplace_back(&node, client);
   }
   node::InParallel(asked.size(), [&asked](size_t i) {

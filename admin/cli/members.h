@@ -15,6 +15,7 @@
 #include "absl/time/time.h"
 #include "admin/cli/change/stop_claim.h"
 #include "admin/rpc/client.h"
+#include "admin/rpc/wire_enums.h"
 #include "node/threads/in_parallel.h"
 
 namespace slotmesh::admin {
@@ -44,7 +45,7 @@ class Members {
                                     const AdminClient::Message& request, bool online_only = true) {
     std::vector<Answer<Reply>> members;
     for (const wire::Node& node : status.nodes()) {
-      const bool asked = !online_only || node.health() == "online";
+      const bool asked = !online_only || IsOnline(node);
       if (asked && node.bus_port() != 0) members.push_back({.node = &node});
     }
     std::vector<AdminClient*> clients;

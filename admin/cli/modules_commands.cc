@@ -12,6 +12,7 @@
 #include "admin/cli/members.h"
 #include "admin/cli/module_report.h"
 #include "admin/cli/render.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 
 namespace slotmesh::admin {
@@ -26,7 +27,8 @@ std::vector<std::string> MembersWithout(const wire::RequiredModule& required,
   };
   std::vector<std::string> lacking;
   for (const auto& [node, reply] : members) {
-    if (node->role() == "arbiter" || !reply.ok() || std::ranges::any_of(reply->modules(), fits))
+    if (RoleOf(*node) == NodeRole::kArbiter || !reply.ok() ||
+        std::ranges::any_of(reply->modules(), fits))
       continue;
     lacking.push_back(AddressText(*node));
   }
@@ -74,7 +76,7 @@ int RequireModule(const Invocation& cli, const RequireArguments& args) {
       Members(*session->auth).AskAll<wire::ModulesReply>(*status, wire::ModulesRequest());
   const std::vector<std::string> lacking = MembersWithout(request.module(), members);
   const auto holds_data = [](const auto& member) {
-    return member.node->role() != "arbiter" && member.reply.ok();
+    return RoleOf(*member.node) != NodeRole::kArbiter && member.reply.ok();
   };
   if (std::ssize(lacking) == std::ranges::count_if(members, holds_data)) {
     return cli.Fail(absl::InvalidArgumentError(absl::StrCat(

@@ -12,6 +12,7 @@
 #include "absl/strings/strip.h"
 #include "absl/time/time.h"
 #include "admin/cli/table.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/rpc/wire_names.h"
 #include "admin/session/choose.h"
 #include "slots/base/plain_text.h"
@@ -60,7 +61,7 @@ std::string KeysSummary(const wire::ClusterStatus& status) {
   uint64_t keys = 0;
   int uncounted = 0;
   for (const wire::Node& node : status.nodes()) {
-    if (node.role() != "primary") continue;
+    if (!IsPrimary(node)) continue;
     keys += node.keys();
     uncounted += !HasNumbers(node) && OwnsData(node) ? 1 : 0;
   }
@@ -75,13 +76,12 @@ class MemberTable {
  public:
   MemberTable(const wire::ClusterStatus& status, std::vector<std::string> titles)
       : status_(status),
-        has_replicas_(std::any_of(status.nodes().begin(), status.nodes().end(),
-                                  [](const wire::Node& node) { return node.role() == "replica"; })),
+        has_replicas_(std::ranges::any_of(status.nodes(), IsReplica)),
         table_(Extended(std::move(titles), {"PRIMARY", "LINK", ">LAG"})) {}
 
   void Add(const wire::Node& node, std::vector<std::string> cells) {
     std::vector<std::string> more(3);
-    if (node.role() == "replica") {
+    if (IsReplica(node)) {
       const bool known = !node.link().empty();
       more = {NodeName(status_, PrimaryIdOf(status_, node)), known ? node.link() : "-",
               known ? HumanBytes(node.lag_bytes()) : "-"};
@@ -206,7 +206,7 @@ std::string StatusText(const wire::ClusterStatus& status, size_t width) {
     voters += node->voter() ? 1 : 0;
     const auto known = [&](const std::string& text) { return HasNumbers(*node) ? text : "-"; };
     // The last report of a member that is down says nothing about its clients now.
-    const bool live = node->health() == "online";
+    const bool live = IsOnline(*node);
     const auto current = [&](const std::string& text) { return live ? known(text) : "-"; };
     table.Add(
         *node,
@@ -246,7 +246,7 @@ std::string NodesText(const wire::ClusterStatus& status, size_t width) {
     table.Add(*node, {node->id().substr(0, id_digits),
                       AddressText(*node) + (node->myself() ? "*" : ""), node->role(),
                       node->health(), node->voter() ? "yes" : "no", absl::StrCat(node->epoch()),
-                      node->myself() || node->health() == "unreachable"
+                      node->myself() || HealthOf(*node) == NodeHealth::kUnreachable
                           ? "-"
                           : absl::StrFormat("%.1f s ago", node->heard_ms() / 1000),
                       absl::StrCat(node->bus_port()), absl::StrCat(node->http_port()),

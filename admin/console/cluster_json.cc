@@ -66,7 +66,8 @@ Json ShardJson(const ClusterView& view, const slots::ShardInfo& shard) {
   std::ranges::sort(replicas, {}, [](const slots::NodeInfo* one) { return AddressOf(*one); });
   for (const slots::NodeInfo* const replica : replicas) {
     members.emplace_back(MemberJson(view, *replica, "replica"))
-        .update(Json{{"link", view.LinkOf(replica->id)}, {"lag_bytes", view.LagOf(replica->id)}});
+        .update(Json{{"link", NameOf(view.LinkOf(replica->id))},
+                     {"lag_bytes", view.LagOf(replica->id)}});
   }
   Json ranges = Json::array();
   for (const slots::SlotRange& range : shard.slots.HashSlots().Ranges())

@@ -71,7 +71,7 @@ bool HasShardData(const ClusterView& view, const slots::NodeId& member) {
   if (shard->primary == member) return HealthOfPrimary(view, *shard) == PrimaryHealth::kServing;
   const NodeState& state = view.StateOf(member);
   return state.health == NodeHealth::kOnline && state.in_sync && state.replication_offset > 0 &&
-         view.LinkOf(member) == "up";
+         view.LinkOf(member) == LinkState::kUp;
 }
 
 int RiskWith(const Member& member, const MemberList& group) {

@@ -73,7 +73,9 @@ void CheckLedgerDisk(const ClusterView& view, const NodeId& id, const HealthRepo
 void AdviseReplacement(const ClusterView& view, const NodeId& id, Finding* finding) {
   const slots::ShardInfo* const shard = view.map->ShardOf(id);
   const bool serves = shard != nullptr && shard->primary == id && !shard->slots.empty();
-  const auto is_linked = [&](const NodeId& replica) { return view.LinkOf(replica) == "up"; };
+  const auto is_linked = [&](const NodeId& replica) {
+    return view.LinkOf(replica) == LinkState::kUp;
+  };
   finding->advice = "Replace the node while it still runs.";
   if (!view.ok) return;
   if (!serves && (shard == nullptr || IsOnline(view, shard->primary))) {

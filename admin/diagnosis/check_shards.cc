@@ -210,19 +210,20 @@ void CheckLiveness(const ClusterView& view, const NodeState& member, Findings* o
 
 void CheckLink(const ClusterView& view, const ShardInfo& shard, const NodeId& replica,
                Findings* out) {
-  const std::string_view link = view.LinkOf(replica);
-  if (link == "syncing") {
+  const LinkState link = view.LinkOf(replica);
+  if (link == LinkState::kSyncing) {
     out->push_back({.state = State::kReplicaSyncing,
                     .node = replica,
                     .cause = StrCat(Address(view, replica), " is connecting to ",
                                     Address(view, shard.primary), ", or taking a copy from it")});
-  } else if (link.empty() && IsOnline(view, replica) && view.StateOf(replica).report.has_value()) {
+  } else if (link == LinkState::kUnknown && IsOnline(view, replica) &&
+             view.StateOf(replica).report.has_value()) {
     // Both ends report the link as down if this lasts for a node timeout.
     out->push_back({.state = State::kReplicaSyncing,
                     .node = replica,
                     .cause = StrCat(Address(view, replica), " does not replicate from ",
                                     Address(view, shard.primary), " yet")});
-  } else if (link == "down") {
+  } else if (link == LinkState::kDown) {
     out->push_back({.severity = Severity::kWarning,
                     .state = State::kReplicaLinkDown,
                     .node = replica,
@@ -269,7 +270,7 @@ void CheckWriteMinimum(const ClusterView& view, const ShardInfo& shard, Findings
   if (Shows(view, shard.primary, Symptom::kTooFewReplicas)) {
     add("Writes", "min-replicas-to-write",
         std::count_if(shard.replicas.begin(), shard.replicas.end(),
-                      [&](const NodeId& id) { return view.LinkOf(id) == "up"; }));
+                      [&](const NodeId& id) { return view.LinkOf(id) == LinkState::kUp; }));
   }
 }
 

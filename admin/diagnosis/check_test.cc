@@ -151,8 +151,8 @@ TEST(Check, AShardThatRestartsFromItsFilesNeedsNoCommand) {
 TEST(Check, AReplicaWithoutACopyDoesNotShowItsLinkAsUp) {
   TestView test(/*replicas=*/true);
   test.node(5).replication_offset = 0;
-  EXPECT_EQ(test.Build().LinkOf(TestNode(4)), "up");
-  EXPECT_EQ(test.Build().LinkOf(TestNode(5)), "");
+  EXPECT_EQ(test.Build().LinkOf(TestNode(4)), LinkState::kUp);
+  EXPECT_EQ(test.Build().LinkOf(TestNode(5)), LinkState::kUnknown);
 }
 
 TEST(Check, APrimaryThatLoadsIsNotTakenForEmpty) {

@@ -96,7 +96,9 @@ std::string ObstacleToCopy(const ClusterView& view, const NodeId& replica) {
   if (HealthOfPrimary(view, *shard) != PrimaryHealth::kServing) {
     return StrCat("its primary ", WhyNotServing(view, *shard));
   }
-  return view.LinkOf(replica) == "down" ? "its link to the primary is down. Its log says why" : "";
+  return view.LinkOf(replica) == LinkState::kDown
+             ? "its link to the primary is down. Its log says why"
+             : "";
 }
 
 bool IsUnreachable(PrimaryHealth health) {

@@ -68,7 +68,7 @@ void PlanRunner::WarnOfStaleReplicas(const Plan& plan) {
     if (view->IsSynced(shard) || std::ranges::count(plan, shard.id, &Move::to) == 0) continue;
     const slots::NodeInfo* const primary = view->map->PrimaryOf(shard);
     for (const slots::NodeId& replica : shard.replicas) {
-      if (primary == nullptr || view->LinkOf(replica) != "down") continue;
+      if (primary == nullptr || view->LinkOf(replica) != LinkState::kDown) continue;
       environment_.Report(
           "risk",
           StrCat("warning: ", AddressOf(*view->map->FindNode(replica)),

@@ -27,10 +27,10 @@ const char* StageName(MoveStage stage) {
   return "unknown";
 }
 
-const char* RoleOf(const NodeInfo& node, const ShardInfo* shard) {
-  if (node.arbiter) return "arbiter";
-  if (shard == nullptr) return "none";
-  return shard->primary == node.id ? "primary" : "replica";
+NodeRole RoleInShard(const NodeInfo& node, const ShardInfo* shard) {
+  if (node.arbiter) return NodeRole::kArbiter;
+  if (shard == nullptr) return NodeRole::kNone;
+  return shard->primary == node.id ? NodeRole::kPrimary : NodeRole::kReplica;
 }
 
 void AddState(const NodeState& state, wire::Node* out) {
@@ -59,7 +59,7 @@ void AddNode(const ClusterView& view, const NodeInfo& node, wire::ClusterStatus*
   out->set_tls_port(node.tls_port);
   out->set_bus_port(node.bus_port);
   out->set_http_port(node.http_port);
-  out->set_role(RoleOf(node, shard));
+  out->set_role(std::string(NameOf(RoleInShard(node, shard))));
   out->set_voter(node.voter);
   out->set_myself(node.id == view.myself);
   out->set_zone(node.zone);
@@ -72,7 +72,7 @@ void AddNode(const ClusterView& view, const NodeInfo& node, wire::ClusterStatus*
       out->set_database_count(shard->slots.WholeSlots().count());
     } else {
       out->set_primary(shard->primary.ToHex());
-      out->set_link(std::string(view.LinkOf(node.id)));
+      out->set_link(std::string(NameOf(view.LinkOf(node.id))));
       out->set_lag_bytes(view.LagOf(node.id));
     }
   }
@@ -105,7 +105,7 @@ wire::ClusterStatus ToWire(const ClusterView& view) {
     if (view.map->FindNode(state.id) != nullptr) continue;
     wire::Node* const out = status.add_nodes();
     out->set_id(state.id.ToHex());
-    out->set_role("none");
+    out->set_role(std::string(NameOf(NodeRole::kNone)));
     AddState(state, out);
   }
   for (const MoveState& move : view.moves) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "admin/rpc/wire_enums.h"
 #include "slots/base/host_port.h"
 
 namespace slotmesh::admin {
@@ -21,7 +22,7 @@ absl::StatusOr<const wire::Node*> FindMember(const wire::ClusterStatus& status,
   std::vector<MemberNames> members;
   for (const wire::Node& node : status.nodes()) {
     members.push_back({.id = node.id(),
-                       .shard = node.role() == "primary" ? node.shard() : "",
+                       .shard = IsPrimary(node) ? node.shard() : "",
                        .ip = node.host(),
                        .hostname = node.hostname(),
                        .port = static_cast<uint16_t>(node.port()),
@@ -41,13 +42,13 @@ const wire::Node* FindById(const wire::ClusterStatus& status, const std::string&
 
 const wire::Node* PrimaryOf(const wire::ClusterStatus& status, const std::string& shard) {
   for (const wire::Node& node : status.nodes()) {
-    if (node.shard() == shard && node.role() == "primary") return &node;
+    if (node.shard() == shard && IsPrimary(node)) return &node;
   }
   return nullptr;
 }
 
 std::string PrimaryIdOf(const wire::ClusterStatus& status, const wire::Node& node) {
-  if (node.role() != "replica") return "";
+  if (!IsReplica(node)) return "";
   const wire::Node* primary = FindById(status, node.primary());
   if (primary == nullptr) primary = PrimaryOf(status, node.shard());  // Older nodes omit the field.
   return primary == nullptr ? "" : primary->id();
@@ -56,8 +57,8 @@ std::string PrimaryIdOf(const wire::ClusterStatus& status, const wire::Node& nod
 const wire::Node* BestReplica(const wire::ClusterStatus& status, const std::string& shard) {
   const wire::Node* best = nullptr;
   for (const wire::Node& node : status.nodes()) {
-    const bool able = node.shard() == shard && node.role() == "replica" &&
-                      node.health() == "online" && node.replication_offset() > 0;
+    const bool able =
+        node.shard() == shard && IsReplica(node) && IsOnline(node) && node.replication_offset() > 0;
     if (!able || node.lacks_module()) continue;
     if (best == nullptr || node.replication_offset() > best->replication_offset()) best = &node;
   }
@@ -68,8 +69,8 @@ std::vector<std::string> RestartOrder(const wire::ClusterStatus& status) {
   std::vector<const wire::Node*> nodes;
   for (const wire::Node& node : status.nodes()) nodes.push_back(&node);
   const auto place = [](const wire::Node* node) {
-    const bool has_shard = node->role() == "primary" || node->role() == "replica";
-    return std::make_tuple(has_shard ? node->shard() : "", node->role() == "primary", node->id());
+    const bool has_shard = IsPrimary(*node) || IsReplica(*node);
+    return std::make_tuple(has_shard ? node->shard() : "", IsPrimary(*node), node->id());
   };
   std::sort(nodes.begin(), nodes.end(),
             [&](const wire::Node* a, const wire::Node* b) { return place(a) < place(b); });

@@ -22,6 +22,16 @@ std::string_view NameOf(NodeHealth health) {
   return "unknown";
 }
 
+std::string_view NameOf(NodeRole role) {
+  constexpr std::string_view kNames[] = {"none", "primary", "replica", "arbiter"};
+  return kNames[static_cast<size_t>(role)];
+}
+
+std::string_view NameOf(LinkState link) {
+  constexpr std::string_view kNames[] = {"", "up", "syncing", "down"};
+  return kNames[static_cast<size_t>(link)];
+}
+
 std::string AddressOf(const slots::NodeInfo& node) {
   const uint16_t port = node.port != 0 ? node.port : node.tls_port;
   if (port == 0) return node.id.ToHex();
@@ -68,22 +78,23 @@ bool ClusterView::LacksSyncedWrites(const slots::ShardInfo& shard,
          !std::binary_search(shard.in_sync.begin(), shard.in_sync.end(), replica);
 }
 
-std::string_view ClusterView::LinkOf(const slots::NodeId& replica) const {
+LinkState ClusterView::LinkOf(const slots::NodeId& replica) const {
   const NodeState& state = StateOf(replica);
-  if (state.health != NodeHealth::kOnline) return "";
+  if (state.health != NodeHealth::kOnline) return LinkState::kUnknown;
   if (state.report.has_value()) {
-    if (state.report->Has(Symptom::kLinkDown)) return "down";
-    if (state.report->Has(Symptom::kLinkSyncing)) return "syncing";
-    if (state.report->Has(Symptom::kLoading)) return "";
+    if (state.report->Has(Symptom::kLinkDown)) return LinkState::kDown;
+    if (state.report->Has(Symptom::kLinkSyncing)) return LinkState::kSyncing;
+    if (state.report->Has(Symptom::kLoading)) return LinkState::kUnknown;
   }
   if (const slots::ShardInfo* const shard = map->ShardOf(replica)) {
     const std::optional<HealthReport>& primary = StateOf(shard->primary).report;
     if (primary.has_value() && std::ranges::count(primary->silent_replicas, replica) > 0) {
-      return "down";
+      return LinkState::kDown;
     }
   }
   // A replica that has restarted without a majority has neither a link nor a symptom.
-  return state.report.has_value() && state.replication_offset > 0 ? "up" : "";
+  return state.report.has_value() && state.replication_offset > 0 ? LinkState::kUp
+                                                                  : LinkState::kUnknown;
 }
 
 uint64_t ClusterView::LagOf(const slots::NodeId& replica) const {

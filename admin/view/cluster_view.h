@@ -30,6 +30,13 @@ enum class NodeHealth {
 };
 std::string_view NameOf(NodeHealth health);
 
+enum class NodeRole { kNone, kPrimary, kReplica, kArbiter };
+std::string_view NameOf(NodeRole role);
+
+// The state of a replica's link to its primary.
+enum class LinkState { kUnknown, kUp, kSyncing, kDown };
+std::string_view NameOf(LinkState link);  // Empty for kUnknown.
+
 // How people and scripts name a node: "127.0.0.1:7000", or its id if it has no port.
 std::string AddressOf(const slots::NodeInfo& node);
 
@@ -115,9 +122,8 @@ struct ClusterView {
   bool IsSynced(const slots::ShardInfo& shard) const;
   // True if the shard is synced and the replica is outside its in-sync set (SAFETY 13).
   bool LacksSyncedWrites(const slots::ShardInfo& shard, const slots::NodeId& replica) const;
-  // The state of a replica's link to its primary: "up", "syncing" or "down". Empty if unknown.
   // A link is down if either end says so, because a replica takes long to notice dropped packets.
-  std::string_view LinkOf(const slots::NodeId& replica) const;
+  LinkState LinkOf(const slots::NodeId& replica) const;
   // Bytes of its primary's stream that a replica lacks. Both offsets travel by gossip, so under
   // write load the result can be off by the writes of a tenth of the node timeout.
   uint64_t LagOf(const slots::NodeId& replica) const;

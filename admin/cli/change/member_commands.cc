@@ -14,6 +14,7 @@
 #include "admin/cli/members.h"
 #include "admin/cli/module_report.h"
 #include "admin/cli/render.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 
 namespace slotmesh::admin {
@@ -138,7 +139,7 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
   const auto found = cli.FindMember(*before, args.member);
   if (!found.ok()) return cli.Fail(found.status());
   const wire::Node& old = **found;
-  if (OwnsData(old) && old.health() == "failed") {
+  if (OwnsData(old) && HealthOf(old) == NodeHealth::kFailed) {
     const std::string name = NodeName(*before, old.id());
     return cli.Fail(absl::FailedPreconditionError(absl::StrCat(
         name, " is down: a replica has to take over first (slotmesh failover --force). If none is ",
@@ -169,7 +170,7 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
     const auto joined = FindMember(*now, new_id);
     if (!joined.ok()) return joined.status();
     const wire::Node* const leaving = FindById(*now, old.id());
-    if (leaving != nullptr && leaving->role() == "primary" && primary != nullptr) {
+    if (leaving != nullptr && IsPrimary(*leaving) && primary != nullptr) {
       auto done = members.With(**joined, [&](AdminClient& client) {
         return client.Change(wire::FailoverRequest(), on_progress);
       });
@@ -234,7 +235,7 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
   const auto named = cli.FindMember(*status, args.member);
   if (!named.ok()) return cli.Fail(named.status());
   const wire::Node* next = *named;
-  const bool is_primary = next->role() == "primary";
+  const bool is_primary = IsPrimary(*next);
   const std::string name = NodeName(*status, next->id());
   if (is_primary ? args.promote : args.step_down) {
     return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
@@ -247,7 +248,7 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
     });
   }
   if (is_primary) next = BestReplica(*status, next->shard());
-  if (next == nullptr || next->role() != "replica") {
+  if (next == nullptr || !IsReplica(*next)) {
     return cli.Fail(
         absl::FailedPreconditionError(absl::StrCat(name, " has no replica that could take over")));
   }
@@ -339,7 +340,7 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
   };
   environment.serves = [&](const wire::Node& node) {
     wire::ClusterStatus status;
-    return AskMember(members, node, &status).ok() && status.state() == "ok";
+    return AskMember(members, node, &status).ok() && IsServing(status);
   };
   environment.fail_over = [&](const wire::Node& node) {
     return members.With(node, [](AdminClient& client) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "slots/base/strings.h"
 
@@ -87,19 +88,19 @@ absl::StatusOr<std::string> HandOver(const PodStopEnvironment& env) {
     if (!status.ok()) return status.status();
     const auto& nodes = status->nodes();
     const auto self = std::find_if(nodes.begin(), nodes.end(), std::mem_fn(&wire::Node::myself));
-    if (self == nodes.end() || self->role() != "primary") {
+    if (self == nodes.end() || !IsPrimary(*self)) {
       return successor.empty() ? "The node is not a primary, and stays a member."
                                : StrCat(successor, " has taken over. The node stays a member.");
     }
     const bool has_replica = std::any_of(nodes.begin(), nodes.end(), [&](const wire::Node& node) {
-      return node.role() == "replica" && node.shard() == self->shard() &&
-             node.health() == "online" && !node.lacks_module();
+      return IsReplica(node) && node.shard() == self->shard() && IsOnline(node) &&
+             !node.lacks_module();
     });
     if (!has_replica || status->remembered()) {
       return "No replica can take over. The node stays a member and a primary.";
     }
     const wire::Node* const replica = BestReplica(*status, self->shard());
-    if (replica == nullptr || replica->link() != "up") continue;
+    if (replica == nullptr || LinkOf(*replica) != LinkState::kUp) continue;
     successor = AddressText(*replica);
     last = env.take_over(*replica);
   }

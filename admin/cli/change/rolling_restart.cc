@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/render.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
@@ -20,13 +21,13 @@ constexpr absl::Duration kSettleTime = absl::Seconds(3);
 
 // What of the cluster is not well; empty if nothing.
 std::string ProblemOf(const wire::ClusterStatus& status) {
-  if (status.state() != "ok") return absl::StrCat("the cluster is not well: ", status.reason());
+  if (!IsServing(status)) return absl::StrCat("the cluster is not well: ", status.reason());
   for (const wire::Node& node : status.nodes()) {
-    if (node.health() != "online") {
+    if (!IsOnline(node)) {
       return absl::StrCat(NodeName(status, node.id()), " is ", node.health());
     }
     const wire::Node* const primary = PrimaryOf(status, node.shard());
-    const bool lacks_data = node.role() == "replica" && node.replication_offset() == 0 &&
+    const bool lacks_data = IsReplica(node) && node.replication_offset() == 0 &&
                             primary != nullptr && primary->replication_offset() > 0;
     if (lacks_data) return absl::StrCat(NodeName(status, node.id()), " has no copy yet");
   }
@@ -154,13 +155,13 @@ class Roll {
         continue;
       }
       const wire::Node* const node = FindById(*status, id);
-      if (node == nullptr || node->boot() == old_boot || node->health() != "online") continue;
+      if (node == nullptr || node->boot() == old_boot || !IsOnline(*node)) continue;
       problem = ProblemOf(*status);
       if (!problem.empty()) continue;
       const wire::Node* const primary = PrimaryOf(*status, node->shard());
       if (wanted_offset == 0 && primary != nullptr) wanted_offset = primary->replication_offset();
       problem = "it does not have all data yet";
-      if (node->role() == "replica" && node->replication_offset() < wanted_offset) continue;
+      if (IsReplica(*node) && node->replication_offset() < wanted_offset) continue;
       problem = "it does not serve yet";
       if (environment_.serves(*node)) return absl::OkStatus();
     }

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "admin/diagnosis/finding.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "slots/base/strings.h"
 
@@ -38,8 +39,8 @@ class OwnReports {
     const wire::Node& own = *FindById(status, node.id());
     // A primary can hand over only to a connected replica.
     const bool copies =
-        leaver.role() == "primary" ? own.link() == "up" : own.replication_offset() > 0;
-    const bool has_data = own.role() == "primary" ? !LacksData(status, own) : copies;
+        IsPrimary(leaver) ? LinkOf(own) == LinkState::kUp : own.replication_offset() > 0;
+    const bool has_data = IsPrimary(own) ? !LacksData(status, own) : copies;
     if (has_data && !status.remembered()) return "";
     return StrCat(AddressText(node), " does not have the current data yet");
   }
@@ -60,7 +61,7 @@ class OwnReports {
 std::string WhyLastCopy(const wire::ClusterStatus& status, const wire::Node& member,
                         const OwnReports& reports) {
   const wire::Node* const primary = PrimaryOf(status, member.shard());
-  const bool has_copy = member.role() == "primary" || member.replication_offset() > 0;
+  const bool has_copy = IsPrimary(member) || member.replication_offset() > 0;
   if (primary == nullptr || !OwnsData(*primary) || !has_copy) return "";
   std::vector<std::string> reasons;
   for (const wire::Node& node : status.nodes()) {

@@ -13,6 +13,7 @@
 #include "admin/cli/table.h"
 #include "admin/console/load_json.h"
 #include "admin/load/totals.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/rpc/wire_names.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
@@ -48,11 +49,11 @@ std::vector<TopRow> GatherTopRows(MemberPorts& ports, const TopArguments& args,
   is_first_look ? ports.ForEachWithProgress(ask) : ports.ForEach(ask);
   std::vector<TopRow> rows;
   for (size_t i = 0; i < members.size(); ++i) {
-    if (!args.nodes && members[i].node.role() != "primary") continue;
+    if (!args.nodes && !IsPrimary(members[i].node)) continue;
     TopRow& row = rows.emplace_back(TopRow{members[i].name, loads[i], members[i].fault.ok()});
     for (size_t other = 0; other < members.size() && !args.nodes; ++other) {
       const wire::Node& node = members[other].node;
-      if (node.role() != "replica" || node.shard() != members[i].node.shard()) continue;
+      if (!IsReplica(node) || node.shard() != members[i].node.shard()) continue;
       loads[other].primary = false;  // It may just have been promoted.
       AddNodeLoad(loads[other], &row.load);
     }

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/cli/progress.h"
 #include "admin/cli/table.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/blocked_node.h"
 #include "admin/session/choose.h"
 #include "admin/session/connect.h"
@@ -77,7 +78,7 @@ absl::Status MemberPorts::Find() {
     const bool answered = node->myself() && session_->node.port != 0;
     member.port = answered ? session_->node : port.value_or(HostPort());
     if (!answered) member.fault = port.status();
-    if (node->health() == "failed" || node->health() == "unreachable")
+    if (HealthOf(*node) == NodeHealth::kFailed || HealthOf(*node) == NodeHealth::kUnreachable)
       member.fault = absl::UnavailableError(absl::StrCat(member.name, " is down"));
     const auto known = std::ranges::find(before, member.name, &Member::name);
     if (known != before.end() && known->fault.ok() && known->client.has_value())

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "admin/cli/view/diagnosis_parts.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/rpc/wire_finding.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
@@ -78,7 +79,7 @@ void AddOwnVerdict(const wire::Node& node, const wire::ClusterStatus& own,
     });
     if (!known) RouteThroughAsked(*status, &(*status->add_findings() = finding));
   }
-  if (own.state() == "ok" || status->state() != "ok" || HasErrorAbout(*status, node.id())) return;
+  if (IsServing(own) || !IsServing(*status) || HasErrorAbout(*status, node.id())) return;
   Add({.severity = Severity::kError,
        .state = State::kNotServing,
        .cause = StrCat(AddressText(node), " takes the cluster for down: ",
@@ -99,10 +100,10 @@ std::string WhatFails(const wire::ClusterStatus& status, const wire::Node& node,
   }
   if (probe.kind == Kind::kNotTried || probe.kind == Kind::kServed) return "";
   if (probe.kind == Kind::kLocked && !login_works) return "";
-  if (probe.error.starts_with("CLUSTERDOWN") && status.state() != "ok") return "";
+  if (probe.error.starts_with("CLUSTERDOWN") && !IsServing(status)) return "";
   const bool lacks_copy =
       probe.error.starts_with("LOADING") || probe.error.starts_with("MASTERDOWN");
-  if (lacks_copy && node.role() == "replica" && node.link() == "syncing") return "";
+  if (lacks_copy && IsReplica(node) && LinkOf(node) == LinkState::kSyncing) return "";
   return StrCat(probe.request, " to ", AddressText(node), " fails: ", probe.error);
 }
 
@@ -125,7 +126,7 @@ bool ReachesOnlyAsked(const Survey& survey, const wire::ClusterStatus& status) {
   size_t others = 0;
   for (const wire::Node& node : status.nodes()) {
     const auto answers = survey.find(node.id());
-    if (node.myself() || node.health() != "online" || answers == survey.end()) continue;
+    if (node.myself() || !IsOnline(node) || answers == survey.end()) continue;
     if (answers->second.probe.kind != ProbeResult::Kind::kUnreachable ||
         !IsUnreachable(answers->second.status.status())) {
       return false;
@@ -149,8 +150,8 @@ void AddFailedRequests(const Survey& survey, wire::ClusterStatus* status) {
   });
   for (const wire::Node& node : status->nodes()) {
     const auto answers = survey.find(node.id());
-    const bool live = node.health() == "online" || node.health() == "suspected";
-    if (!live || node.role() == "arbiter" || answers == survey.end()) continue;
+    const bool live = IsOnline(node) || HealthOf(node) == NodeHealth::kSuspected;
+    if (!live || RoleOf(node) == NodeRole::kArbiter || answers == survey.end()) continue;
     const ProbeResult& probe = answers->second.probe;
     std::string cause = WhatFails(*status, node, probe, login_works);
     if (cause.empty()) continue;
@@ -196,7 +197,7 @@ void Diagnose(const Survey& survey, wire::ClusterStatus* status) {
   diagnosis::ProtectRunningMembers(survey, status);
   for (const wire::Node& node : status->nodes()) {
     const wire::ClusterStatus* const own = diagnosis::OwnStatus(survey, node);
-    const bool live = node.health() == "online" || node.health() == "suspected";
+    const bool live = IsOnline(node) || HealthOf(node) == NodeHealth::kSuspected;
     if (own != nullptr && live && !node.myself()) diagnosis::AddOwnVerdict(node, *own, status);
   }
   diagnosis::AddFailedRequests(survey, status);

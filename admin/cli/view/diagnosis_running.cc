@@ -3,6 +3,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "admin/cli/view/diagnosis_parts.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "gossip/bus/refusal.h"
@@ -37,7 +38,7 @@ NodeRefs FindUnheard(const Survey& survey, const wire::ClusterStatus& status) {
   NodeRefs unheard;
   for (const wire::Node& node : status.nodes()) {
     const auto answers = survey.find(node.id());
-    if (node.health() == "online" || answers == survey.end()) continue;
+    if (IsOnline(node) || answers == survey.end()) continue;
     if (Runs(answers->second, node)) unheard.push_back(&node);
   }
   return unheard;
@@ -139,7 +140,7 @@ void ProtectRunningMembers(const Survey& survey, wire::ClusterStatus* status) {
   NodeRefs cut_off = unheard;
   std::erase_if(cut_off, [&](const wire::Node* node) {
     // A node without a majority declares nobody failed, and only suspects those that it misses.
-    const bool may_return = node->health() == "suspected" && status->state() == "ok";
+    const bool may_return = HealthOf(*node) == NodeHealth::kSuspected && IsServing(*status);
     return may_return || AwaitsRecovery(survey, *node, *status);
   });
   const auto is_replaced = [&](const wire::Finding& finding) {

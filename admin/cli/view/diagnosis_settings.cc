@@ -8,6 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_join.h"
 #include "admin/cli/view/diagnosis_parts.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "slots/base/strings.h"
 
@@ -24,7 +25,7 @@ constexpr uint64_t kMaxmemoryPercentMin = 90;
 
 // Null for a member that holds no data, or whose settings are unknown.
 const wire::SettingsReply* SettingsOf(const Survey& survey, const wire::Node& node) {
-  if (node.role() == "arbiter" || OwnStatus(survey, node) == nullptr) return nullptr;
+  if (RoleOf(node) == NodeRole::kArbiter || OwnStatus(survey, node) == nullptr) return nullptr;
   const std::optional<wire::SettingsReply>& settings = survey.at(node.id()).settings;
   return settings.has_value() ? &*settings : nullptr;
 }
@@ -166,7 +167,7 @@ void FindOnlySharedPasswords(const Survey& survey, wire::ClusterStatus* status) 
 // Shards may differ on purpose, so a replica is compared only with its own primary.
 void CompareDirectives(const Survey& survey, wire::ClusterStatus* status) {
   for (const wire::Node& node : status->nodes()) {
-    if (node.role() != "replica") continue;
+    if (!IsReplica(node)) continue;
     const wire::Node* const primary = PrimaryOf(*status, node.shard());
     const wire::SettingsReply* const own = SettingsOf(survey, node);
     const wire::SettingsReply* const wanted =
@@ -181,7 +182,7 @@ void CompareModules(const Survey& survey, wire::ClusterStatus* status) {
   Holders all;
   std::map<std::string, std::map<int64_t, Holders>> modules;
   for (const wire::Node& node : status->nodes()) {
-    if (node.role() == "arbiter" || OwnStatus(survey, node) == nullptr) continue;
+    if (RoleOf(node) == NodeRole::kArbiter || OwnStatus(survey, node) == nullptr) continue;
     const std::optional<wire::ModulesReply>& reply = survey.at(node.id()).modules;
     if (!reply.has_value()) continue;
     all.push_back(&node);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "admin/cli/view/diagnosis.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "admin/session/client_probe.h"
 #include "node/threads/in_parallel.h"
@@ -26,11 +27,11 @@ struct Surveyor {
     const auto port = static_cast<uint16_t>(options.tls ? node.tls_port() : node.port());
     if (port == 0 || environment.port_to_dial == nullptr) return std::nullopt;
     ProbeTarget target{.address = {node.host(), environment.port_to_dial(port)},
-                       .primary = node.role() == "primary"};
+                       .primary = IsPrimary(node)};
     // The user's address of the asked member also works through a port forwarding.
     if (node.myself() && options.bus.empty()) target.address = session.node;
     const wire::Node* const owner = PrimaryOf(status, node.shard());
-    if (owner != nullptr && node.health() == "online") {
+    if (owner != nullptr && IsOnline(node)) {
       target.slot = slots::SlotSet::Parse(owner->slots()).value_or(slots::SlotSet()).First();
     }
     return target;
@@ -43,7 +44,7 @@ struct Surveyor {
     } else if (bus != nullptr) {
       answers->status = bus->Status();
     }
-    if (answers->status.ok() && node.health() == "online") {
+    if (answers->status.ok() && IsOnline(node)) {
       auto settings = bus->Call<wire::SettingsReply>(wire::SettingsRequest());
       if (settings.ok()) answers->settings = *std::move(settings);
       if (HasErrorAbout(*answers->status, node.id())) return;  // The rest would only wait.

@@ -14,6 +14,7 @@
 #include "admin/cli/view/diagnosis.h"
 #include "admin/cli/view/standalone.h"
 #include "admin/cli/view/survey.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
 #include "admin/session/blocked_node.h"
 
@@ -109,8 +110,9 @@ int Check(const Invocation& cli) {
   wire::CheckReply reply;
   if (status.ok()) {
     *reply.mutable_findings() = status->findings();
-    reply.set_nodes(std::ranges::count_if(
-        status->nodes(), [](const wire::Node& node) { return node.health() != "joining"; }));
+    reply.set_nodes(std::ranges::count_if(status->nodes(), [](const wire::Node& node) {
+      return HealthOf(node) != NodeHealth::kJoining;
+    }));
     reply.set_assigned_slots(status->assigned_slots());
     if (status->has_backup_age_seconds())
       reply.set_backup_age_seconds(status->backup_age_seconds());

@@ -1,0 +1,46 @@
+// Decodes the fields of admin.proto that carry an enum as its name. Pure.
+//
+// A result is absent for a name that only a later release knows, and then equals no value.
+#ifndef SLOTMESH_ADMIN_RPC_WIRE_ENUMS_H_
+#define SLOTMESH_ADMIN_RPC_WIRE_ENUMS_H_
+
+#include <initializer_list>
+#include <optional>
+#include <string_view>
+
+#include "admin/rpc/admin.pb.h"
+#include "admin/view/cluster_view.h"
+
+namespace slotmesh::admin {
+
+template <typename Enum>
+std::optional<Enum> ValueNamed(std::string_view name, std::initializer_list<Enum> values) {
+  for (const Enum value : values) {
+    if (NameOf(value) == name) return value;
+  }
+  return std::nullopt;
+}
+
+inline std::optional<NodeRole> RoleOf(const wire::Node& node) {
+  using enum NodeRole;
+  return ValueNamed(node.role(), {kPrimary, kReplica, kArbiter, kNone});
+}
+
+inline std::optional<NodeHealth> HealthOf(const wire::Node& node) {
+  using enum NodeHealth;
+  return ValueNamed(node.health(), {kOnline, kSuspected, kFailed, kJoining, kUnreachable});
+}
+
+inline std::optional<LinkState> LinkOf(const wire::Node& node) {
+  using enum LinkState;
+  return ValueNamed(node.link(), {kUp, kSyncing, kDown, kUnknown});
+}
+
+inline bool IsPrimary(const wire::Node& node) { return RoleOf(node) == NodeRole::kPrimary; }
+inline bool IsReplica(const wire::Node& node) { return RoleOf(node) == NodeRole::kReplica; }
+inline bool IsOnline(const wire::Node& node) { return HealthOf(node) == NodeHealth::kOnline; }
+inline bool IsServing(const wire::ClusterStatus& status) { return status.state() == "ok"; }
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_RPC_WIRE_ENUMS_H_
