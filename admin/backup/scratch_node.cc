@@ -16,6 +16,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "admin/backup/work_folder.h"
+#include "admin/resp/cause.h"
 #include "admin/resp/resp_client.h"
 #include "admin/session/advice.h"
 #include "admin/session/process.h"
@@ -130,7 +131,7 @@ absl::Status ScratchNode::Ask(const char* command, bool patient) const {
   absl::StatusOr<node::ReplyValue> reply = client->Ask({command});
   while (patient && absl::IsDeadlineExceeded(reply.status()) && !env_.interrupted())
     reply = client->Next();
-  if (!reply.ok() || reply->text.starts_with("LOADING ")) return absl::UnavailableError("it loads");
+  if (!reply.ok() || CauseOf(*reply) == Cause::kLoading) return absl::UnavailableError("it loads");
   return reply->is_error() ? Failure() : absl::OkStatus();
 }
 

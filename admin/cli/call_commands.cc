@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/render_reply.h"
+#include "admin/resp/cause.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
@@ -28,7 +29,7 @@ struct CallArguments {
 
 absl::Status FromErrorReply(const std::string& error) {
   absl::Status status = absl::FailedPreconditionError(error);
-  if (!absl::StartsWith(error, "NOAUTH")) return status;
+  if (CauseOfReply(error) != Cause::kNoAuth) return status;
   return WithAdvice(status, "Give --user and --password, or set SLOTMESH_PASSWORD.");
 }
 
@@ -40,7 +41,7 @@ absl::StatusOr<node::ReplyValue> AskNode(const OpenConnection& open, const HostP
   auto reply = client->Ask(words);
   // A node that obeys SHUTDOWN closes the connection without a reply.
   if (absl::IsUnavailable(reply.status()) && absl::EqualsIgnoreCase(words[0], "SHUTDOWN") &&
-      !absl::StartsWith(reply.status().message(), "TLS")) {
+      !IsTlsFailure(CauseOf(reply.status()))) {
     return node::ReplyValue{.kind = node::ReplyKind::kSimple, .text = "OK"};
   }
   if (!reply.ok()) {

@@ -2,9 +2,9 @@
 
 #include <optional>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "admin/cli/progress.h"
+#include "admin/resp/cause.h"
 #include "admin/session/advice.h"
 #include "admin/session/connect.h"
 #include "node/resp/numbers.h"
@@ -28,13 +28,9 @@ void CopyLine::Close() {
 }
 
 int FailCopy(const Invocation& cli, const absl::Status& error) {
-  if (absl::StrContains(error.message(), ": READONLY ")) {
-    return cli.Fail(WithAdvice(absl::FailedPreconditionError(error.message()),
-                               "The destination is a replica. Name its primary."));
-  }
-  if (!absl::StrContains(error.message(), ": NOPERM ")) return cli.Fail(error);
-  return cli.Fail(WithAdvice(absl::PermissionDeniedError(error.message()),
-                             "Grant that right with ACL SETUSER, or name another user."));
+  if (CauseOf(error) != Cause::kReadOnly) return cli.Fail(error);
+  return cli.Fail(WithAdvice(absl::FailedPreconditionError(error.message()),
+                             "The destination is a replica. Name its primary."));
 }
 
 absl::StatusOr<uint64_t> ParseRateLimit(const std::string& text) {

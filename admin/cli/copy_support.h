@@ -28,7 +28,7 @@ class CopyLine {
   std::string phase_;  // The first word of the last line. Empty after Close().
 };
 
-// As Invocation::Fail(), with advice for the refusals that any step of a copy may meet.
+// As Invocation::Fail(), with advice for a destination that is a replica.
 int FailCopy(const Invocation& cli, const absl::Status& error);
 
 // The bytes per second that --rate-limit gives. 0, which means no limit, for an empty text.

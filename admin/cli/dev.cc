@@ -13,6 +13,7 @@
 #include "admin/session/advice.h"
 #include "admin/session/process.h"
 #include "admin/session/session.h"
+#include "slots/base/host_port.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -82,8 +83,8 @@ absl::Status CheckPorts(const DevNode& node, const DevOptions& options) {
   std::string taken;
   if (IsPortTaken(node.port)) {
     taken = absl::StrCat(node.port);
-  } else if (is_taken("cluster-port", node.port + kDefaultBusOffset)) {
-    taken = absl::StrCat(node.port + kDefaultBusOffset, ", the bus port of node ", node.port, ",");
+  } else if (is_taken("cluster-port", node.port + kBusPortOffset)) {
+    taken = absl::StrCat(node.port + kBusPortOffset, ", the bus port of node ", node.port, ",");
   } else if (is_taken("single-port", node.single_port())) {
     taken = absl::StrCat(node.single_port(), ", the single port of node ", node.port, ",");
   } else {

@@ -1,10 +1,10 @@
 #include "admin/cli/invocation.h"
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "admin/cli/progress.h"
 #include "admin/cli/render.h"
+#include "admin/resp/cause.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/store/store_failure.h"
@@ -44,7 +44,8 @@ absl::StatusOr<const wire::Node*> Invocation::FindMember(const wire::ClusterStat
   const auto open = ClientPorts(connect);
   if (!open.ok()) return found;
   const auto location = Locate({address->host, address->port}, *open, /*want_secret=*/false);
-  if (IsSinglePortError(location.status())) return absl::NotFoundError(location.status().message());
+  if (CauseOf(location.status()) == Cause::kSinglePort)
+    return absl::NotFoundError(location.status().message());
   const wire::Node* const member = location.ok() ? FindById(status, location->id) : nullptr;
   if (member == nullptr) return found;
   return member;
@@ -66,15 +67,20 @@ int Invocation::Fail(const absl::Status& status) const {
   const std::string text(status.message());
   std::string advice = AdviceOf(status);
   int code = ExitCodeOf(status);
+  const Cause cause = CauseOf(status);
   if (backup::IsStoreFailure(status)) {
     if (advice.empty())
       advice = "Check that the repository is reachable, permits this access and has room.";
-  } else if (!connect.tls && HasHungUp(status)) {
+  } else if (!connect.tls && cause == Cause::kHungUp) {
     advice =
         "If that port speaks TLS, give --tls, --tls-ca, --tls-cert and --tls-key. To keep them for "
         "all commands,\nset SLOTMESH_TLS=yes, SLOTMESH_TLS_CA, SLOTMESH_TLS_CERT and "
         "SLOTMESH_TLS_KEY, or use a profile.";
-  } else if (advice.empty() && absl::StrContains(text, "certificate verify failed")) {
+  } else if (cause == Cause::kNoPermission) {
+    code = kExitRefused;
+    advice = "Grant that right with ACL SETUSER, or name another user.";
+  } else if (advice.empty() &&
+             (cause == Cause::kCertificateUntrusted || cause == Cause::kCertificateExpired)) {
     if (code == kExitUnreachable) code = kExitRefused;
     advice = "Check that --tls-ca names the authority of the node's certificate.";
   } else if (advice.empty() && IsUnreachable(status)) {

@@ -9,6 +9,7 @@
 #include "admin/import/identity.h"
 #include "admin/import/library_copy.h"
 #include "admin/import/side_checks.h"
+#include "admin/resp/cause.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -22,7 +23,7 @@ std::optional<std::set<std::string>> AskForNames(const CopySide& side,
                                                  const std::vector<std::string>& words) {
   absl::StatusOr<RespClient> client = side.open()(side.seed());
   const auto list = client.ok() ? client->Ask(words) : client.status();
-  if (!list.ok() || (list->is_error() && !list->text.starts_with("ERR unknown command")))
+  if (!list.ok() || (list->is_error() && CauseOf(*list) != Cause::kUnknownCommand))
     return std::nullopt;
   std::set<std::string> names;
   for (const node::ReplyValue& item : list->elements)

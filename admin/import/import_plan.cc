@@ -3,7 +3,6 @@
 #include <vector>
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "admin/import/compare.h"
@@ -81,7 +80,7 @@ absl::StatusOr<ImportPlan> PlanImport(const ImportOptions& options, const CopySi
   }
   absl::Status allowed =
       ClusterWriter(options.destination).CheckRoom(checked, options.replace || options.mirror);
-  if (absl::StrContains(allowed.message(), "--replace")) {
+  if (absl::IsAlreadyExists(allowed)) {
     return absl::FailedPreconditionError(
         absl::StrCat(allowed.message(), ". To resume an earlier copy, give --mirror"));
   }

@@ -5,6 +5,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "admin/resp/cause.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -18,9 +19,8 @@ absl::StatusOr<node::ReplyValue> AskForChange(RespClient& client,
 }
 
 absl::Status LibraryError(const std::string& context, const std::string& error) {
-  const bool transient = IsTransientError(error);
-  return {transient ? absl::StatusCode::kUnavailable : absl::StatusCode::kFailedPrecondition,
-          absl::StrCat(context, ": ", error)};
+  if (!IsTransientError(error)) return RefusalOf(error, context + ": ");
+  return TransientRefusalOf(error, context + ": ");
 }
 
 absl::StatusOr<LibraryTexts> ListLibraryTexts(const HostPort& server, RespClient& client) {
@@ -47,7 +47,7 @@ absl::StatusOr<LibraryTexts> ListLibraryTexts(const HostPort& server, RespClient
 bool DeniesLibraries(const CopySide& side) {
   absl::StatusOr<RespClient> client = side.open()(side.seed());
   const auto list = client.ok() ? client->Ask({"FUNCTION", "LIST"}) : client.status();
-  return list.ok() && list->is_error() && list->text.starts_with("NOPERM");
+  return list.ok() && CauseOf(*list) == Cause::kNoPermission;
 }
 
 absl::StatusOr<SourceLibraries> ReadSourceLibraries(absl::Span<const HostPort> servers,

@@ -1,5 +1,6 @@
 #include "admin/import/patient_client.h"
 
+#include "admin/resp/cause.h"
 #include "node/resp/request_text.h"
 #include "slots/base/strings.h"
 
@@ -7,7 +8,7 @@ namespace slotmesh::admin {
 
 absl::Status PatientClient::Break(const absl::Status& error) {
   broken_ = true;
-  return About(address_, absl::UnavailableError(error.message()));
+  return About(address_, CausedBy(error, absl::UnavailableError(error.message())));
 }
 
 absl::Status PatientClient::Send(std::string_view requests) {
@@ -48,7 +49,7 @@ absl::StatusOr<node::ReplyValue> PatientClient::Require(const std::vector<std::s
 }
 
 absl::Status PatientClient::Refusal(std::string_view command, const std::string& error) {
-  const absl::Status refusal = absl::FailedPreconditionError(StrCat(command, ": ", error));
+  const absl::Status refusal = RefusalOf(error, StrCat(command, ": "));
   return IsTransientError(error) ? Break(refusal) : About(address_, refusal);
 }
 

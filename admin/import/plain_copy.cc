@@ -6,10 +6,10 @@
 #include <string_view>
 #include <utility>
 
-#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "admin/import/stream_copy.h"
+#include "admin/resp/cause.h"
 #include "node/codec/dump.h"
 #include "node/codec/rdb_writer.h"
 
@@ -105,7 +105,7 @@ absl::StatusOr<std::map<std::string, int64_t>> FieldExpiries(const std::string& 
     std::vector<std::string> words = {"HPEXPIRETIME", key, "FIELDS", absl::StrCat(names.size())};
     words.insert(words.end(), names.begin(), names.end());
     const absl::StatusOr<node::ReplyValue> times = ask(std::move(words));
-    if (absl::StartsWith(times.status().message(), "ERR unknown command")) break;
+    if (CauseOf(times.status()) == Cause::kUnknownCommand) break;
     if (!times.ok()) return times.status();
     for (size_t i = 0; i < std::min(names.size(), times->elements.size()); ++i) {
       const int64_t time = times->elements[i].integer;

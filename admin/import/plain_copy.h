@@ -14,7 +14,7 @@
 
 namespace slotmesh::admin {
 
-// Sends one command to the source. An error reply becomes ABORTED with the server's text.
+// Sends one command to the source. An error reply becomes a RefusalOf() it.
 using AskSource = absl::FunctionRef<absl::StatusOr<node::ReplyValue>(std::vector<std::string>)>;
 
 // The number of elements that one command asks for.

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/import/key_match.h"
 #include "admin/import/side_reader.h"
+#include "admin/resp/cause.h"
 #include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 
@@ -66,8 +67,8 @@ absl::StatusOr<bool> ShardCopy::Reopen(absl::Status error) {
                                : shared_.kind == CopySide::Kind::kCluster
                                    ? absl::StrCat("slots ", own.ToString())
                                    : "the last changes";
-      return absl::UnavailableError(
-          absl::StrCat(what, " of the source are not copied: ", error.message()));
+      return CausedBy(error, absl::UnavailableError(absl::StrCat(
+                                 what, " of the source are not copied: ", error.message())));
     }
     if (!error.ok()) sleep_(kCopyPause);
     absl::StatusOr<std::unique_ptr<Source>> source = shared_.open(address_, only_);

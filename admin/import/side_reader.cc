@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "absl/strings/str_cat.h"
+#include "admin/resp/cause.h"
 #include "slots/hash_slot.h"
 
 namespace slotmesh::admin {
@@ -119,7 +120,7 @@ absl::Status SideReader::ReadFrom(const HostPort& server, absl::Span<const size_
   absl::Status status;
   for (size_t i = 0; i < redirected.size() && status.ok(); ++i) {
     const Source::Elsewhere& key = taken->elsewhere[i];
-    status = !asks && key.server.has_value() && key.error.starts_with("ASK ")
+    status = !asks && key.server.has_value() && CauseOfReply(key.error) == Cause::kAsk
                  ? ReadFrom(*key.server, {redirected[i]}, /*asks=*/true, request)
                  : About(server, absl::UnavailableError(key.error));
   }

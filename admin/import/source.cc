@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "admin/import/plain_copy.h"
+#include "admin/resp/cause.h"
 #include "admin/view/info_fields.h"
 #include "admin/writer/payload_forms.h"
 #include "node/resp/request_text.h"
@@ -22,21 +23,15 @@ constexpr absl::Duration kKeepAliveInterval = absl::Milliseconds(500);  // Below
 constexpr int kProbedDatabasesMax = 1024;
 
 // Another server of the cluster answers for the key, or one soon will.
-constexpr std::string_view kElsewhere[] = {"MOVED ",       "ASK ",     "TRYAGAIN ",
-                                           "CLUSTERDOWN ", "LOADING ", "MASTERDOWN "};
-bool SaysElsewhere(std::string_view error) {
-  return std::any_of(std::begin(kElsewhere), std::end(kElsewhere),
-                     [&](std::string_view code) { return error.starts_with(code); });
+bool SaysElsewhere(Cause cause) {
+  using enum Cause;
+  constexpr Cause kElsewhere[] = {kMoved, kAsk, kTryAgain, kClusterDown, kLoading, kPrimaryDown};
+  return std::ranges::count(kElsewhere, cause) > 0;
 }
-bool IsElsewhere(const node::ReplyValue& reply) {
-  return reply.is_error() && SaysElsewhere(reply.text);
-}
+bool IsElsewhere(const node::ReplyValue& reply) { return SaysElsewhere(CauseOf(reply)); }
 
 // True if the key was removed or replaced between two commands that read it.
-bool SaysChanged(std::string_view error) {
-  return error.starts_with("WRONGTYPE ") || error.starts_with("NOGROUP ") ||
-         error.starts_with("ERR no such key");
-}
+bool SaysChanged(Cause cause) { return cause == Cause::kWrongType || cause == Cause::kNoSuchKey; }
 
 std::vector<int> DatabasesIn(const std::string& keyspace) {
   std::vector<int> databases;
@@ -55,7 +50,7 @@ absl::StatusOr<std::vector<int>> ListDatabases(RespClient& client) {
   const absl::StatusOr<node::ReplyValue> keyspace = client.Ask({"INFO", "keyspace"});
   if (!keyspace.ok()) return keyspace.status();
   if (!keyspace->is_error()) return DatabasesIn(keyspace->text);
-  return absl::FailedPreconditionError(absl::StrCat("INFO: ", keyspace->text));
+  return RefusalOf(keyspace->text, "INFO: ");
 }
 
 absl::StatusOr<std::vector<int>> ProbeDatabases(RespClient& client) {
@@ -65,9 +60,9 @@ absl::StatusOr<std::vector<int>> ProbeDatabases(RespClient& client) {
     if (reply.ok() && reply->is_error()) break;
     if (reply.ok()) reply = client.Ask({"DBSIZE"});
     if (!reply.ok() || reply->is_error()) {
-      return absl::UnavailableError(
-          absl::StrCat("database ", number,
-                       " cannot be read: ", reply.ok() ? reply->text : reply.status().message()));
+      const absl::Status why = reply.ok() ? RefusalOf(reply->text) : reply.status();
+      return CausedBy(why, absl::UnavailableError(absl::StrCat(
+                               "database ", number, " cannot be read: ", why.message())));
     }
     const bool listed = std::find(databases->begin(), databases->end(), number) != databases->end();
     if (reply->integer > 0 && !listed) databases->push_back(number);
@@ -117,8 +112,8 @@ absl::Status Source::Track() {
   if (!tracked.ok() && !options_.only.has_value()) tracked = OpenFeed(/*redirected=*/true);
   if (!tracked.ok() && !absl::IsFailedPrecondition(tracked)) return tracked;
   if (tracked.ok() || options_.tracking == Tracking::kIfAllowed) return HasSwapped().status();
-  return absl::FailedPreconditionError(
-      absl::StrCat(tracked.message(), ". Without CLIENT TRACKING, only --once can copy"));
+  constexpr char kLimit[] = ". Without CLIENT TRACKING, only --once can copy";
+  return CausedBy(tracked, {tracked.code(), absl::StrCat(tracked.message(), kLimit)});
 }
 
 // Redis and Valkey do not report SWAPDB through tracking. A server may hide its statistics.
@@ -240,7 +235,7 @@ absl::StatusOr<Source::Taken> Source::Take(int database, absl::Span<const std::s
   // The slot may be on its way here, and the key be here already.
   std::vector<std::string> moved;
   for (Elsewhere& one : std::exchange(taken.elsewhere, {})) {
-    if (one.error.starts_with("MOVED ")) {
+    if (CauseOfReply(one.error) == Cause::kMoved) {
       moved.push_back(std::move(one.key));
     } else {
       taken.elsewhere.push_back(std::move(one));
@@ -292,7 +287,7 @@ absl::StatusOr<KeyState> Source::ReadPlainly(int database, const std::string& ke
     if (asks) reply = data_.Ask({"ASKING"});
     if (reply.ok()) reply = data_.Ask(words);
     if (!reply.ok()) return reply.status();
-    if (reply->is_error()) return absl::AbortedError(reply->text);
+    if (reply->is_error()) return RefusalOf(reply->text);
     return reply;
   };
   const absl::StatusOr<node::ReplyValue> ttl = ask({ttl_command(), key});
@@ -308,7 +303,7 @@ absl::StatusOr<Source::Taken> Source::TakePlainly(int database, absl::Span<const
   Taken taken;
   for (const std::string& key : keys) {
     absl::StatusOr<KeyState> state = ReadPlainly(database, key, /*asks=*/false);
-    if (asks && absl::StartsWith(state.status().message(), "MOVED ")) {
+    if (asks && CauseOf(state.status()) == Cause::kMoved) {
       state = ReadPlainly(database, key, /*asks=*/true);
     }
     const std::string error(state.status().message());
@@ -316,11 +311,12 @@ absl::StatusOr<Source::Taken> Source::TakePlainly(int database, absl::Span<const
       taken.states.push_back(*std::move(state));
     } else if (broken()) {
       return state.status();
-    } else if (SaysElsewhere(error) || SaysChanged(error)) {
+    } else if (SaysElsewhere(CauseOf(state.status())) || SaysChanged(CauseOf(state.status()))) {
       taken.elsewhere.push_back({key, ServerIn(error, address_), error});
     } else {
-      return absl::FailedPreconditionError(
-          absl::StrCat("the destination refuses the key \"", absl::CHexEscape(key), "\": ", error));
+      const std::string message =
+          absl::StrCat("the destination refuses the key \"", absl::CHexEscape(key), "\": ", error);
+      return CausedBy(state.status(), absl::FailedPreconditionError(message));
     }
   }
   return taken;

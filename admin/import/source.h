@@ -137,7 +137,7 @@ class Source {
   absl::StatusOr<bool> Select(int database);
   // `asks`: also for keys of slots that are on their way here.
   absl::Status TakeSome(int database, absl::Span<const std::string> keys, bool asks, Taken* taken);
-  // ABORTED with the text of an error reply.
+  // An error reply becomes a RefusalOf() it.
   absl::StatusOr<KeyState> ReadPlainly(int database, const std::string& key, bool asks);
   const char* ttl_command() const { return reads_deadlines_ ? "PEXPIRETIME" : "PTTL"; }
   // `ttl` is the reply to ttl_command().

@@ -2,6 +2,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
+#include "admin/resp/cause.h"
 
 namespace slotmesh::admin {
 
@@ -9,7 +10,7 @@ absl::Status StatusOfReply(const HostPort& node, const absl::StatusOr<node::Repl
   if (!reply.ok()) return About(node, reply.status());
   if (!reply->is_error()) return absl::OkStatus();
   const std::string& error = reply->text;
-  if (error.starts_with("ERR unknown command")) {
+  if (CauseOfReply(error) == Cause::kUnknownCommand) {
     const std::vector<std::string> quoted = absl::StrSplit(error, absl::ByAnyChar("'`"));
     if (quoted.size() > 1 && !absl::EqualsIgnoreCase(quoted[1], "serverbackup")) {
       return absl::UnimplementedError(ToText(node) + " lacks the command " + quoted[1] +
@@ -19,7 +20,7 @@ absl::Status StatusOfReply(const HostPort& node, const absl::StatusOr<node::Repl
                                     " has no backups. It runs an older release, is no slotmesh "
                                     "node, or has renamed SERVERBACKUP");
   }
-  if (IsTransientError(error)) return About(node, absl::UnavailableError(error));
+  if (IsTransientError(error)) return About(node, TransientRefusalOf(error));
   return FromError(node, error);
 }
 

@@ -5,6 +5,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
+#include "admin/resp/cause.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -71,7 +72,8 @@ absl::StatusOr<Routes> ReadRoutes(RespClient& client, const HostPort& asked) {
 }
 
 std::optional<HostPort> ServerIn(const std::string& error, const HostPort& asked) {
-  if (!error.starts_with("MOVED ") && !error.starts_with("ASK ")) return std::nullopt;
+  if (CauseOfReply(error) != Cause::kMoved && CauseOfReply(error) != Cause::kAsk)
+    return std::nullopt;
   const size_t at = error.rfind(' ') + 1;
   const std::string host = absl::StartsWith(error.substr(at), ":") ? asked.host : "";
   const absl::StatusOr<HostPort> server = ParseHostPort(host + error.substr(at));

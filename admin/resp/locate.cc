@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
+#include "admin/resp/cause.h"
 #include "admin/view/member_name.h"
 #include "slots/base/host_port.h"
 
@@ -19,7 +20,6 @@ namespace slotmesh::admin {
 namespace {
 
 constexpr char kStandalonePayload[] = "slotmesh/standalone";
-constexpr char kSinglePortPayload[] = "slotmesh/single-port";
 
 bool ParsePort(const std::string& text, uint16_t* port) {
   uint32_t number = 0;
@@ -58,9 +58,7 @@ absl::Status SinglePortError(const HostPort& node, RespClient& client) {
       absl::StrAppend(&message, ", such as ", ToText({node.host, port}));
     }
   }
-  absl::Status status = absl::FailedPreconditionError(message);
-  status.SetPayload(kSinglePortPayload, {});
-  return status;
+  return WithCause(absl::FailedPreconditionError(message), Cause::kSinglePort);
 }
 
 // The port on which the bus listens. Absent if the node announces that port, or does not say.
@@ -75,17 +73,10 @@ std::optional<uint16_t> UnannouncedBusPort(RespClient& client) {
   if (!(by_tls && ParsePort(config["tls-port"], &port)) && !ParsePort(config["port"], &port)) {
     return std::nullopt;
   }
-  return port + kDefaultBusOffset;
+  return port + kBusPortOffset;
 }
 
 }  // namespace
-
-bool IsTransientError(std::string_view error) {
-  constexpr std::string_view kStarts[] = {
-      "ASK ",   "BUSY ",       "CLUSTERDOWN ", "LOADING ",  "MASTERDOWN ",
-      "MOVED ", "NOREPLICAS ", "READONLY ",    "TRYAGAIN ", "ERR max number of clients"};
-  return std::ranges::any_of(kStarts, [&](std::string_view one) { return error.starts_with(one); });
-}
 
 std::map<std::string, std::string> ConfigPairs(const node::ReplyValue& reply) {
   std::map<std::string, std::string> pairs;
@@ -97,26 +88,35 @@ std::map<std::string, std::string> ConfigPairs(const node::ReplyValue& reply) {
 std::string ToText(const HostPort& address) { return JoinHostPort(address.host, address.port); }
 
 absl::Status About(const HostPort& node, const absl::Status& status) {
-  return {status.code(), absl::StrCat(ToText(node), ": ", status.message())};
+  return CausedBy(status, {status.code(), absl::StrCat(ToText(node), ": ", status.message())});
 }
 
 absl::Status FromError(const HostPort& node, const std::string& error,
                        const std::string& login_advice) {
-  if (absl::StartsWith(error, "NOAUTH") || absl::StartsWith(error, "WRONGPASS") ||
-      absl::StartsWith(error, "NOPERM")) {
-    return absl::UnauthenticatedError(
-        absl::StrCat(ToText(node), " says: ", absl::StripSuffix(error, "."), ". ", login_advice));
+  const std::string said = absl::StrCat(ToText(node), " says: ", error);
+  switch (CauseOfReply(error)) {
+    case Cause::kNoAuth:
+    case Cause::kWrongPassword:
+      return WithReply(absl::UnauthenticatedError(
+                           absl::StrCat(absl::StripSuffix(said, "."), ". ", login_advice)),
+                       error);
+    case Cause::kNoPermission:
+      return WithReply(absl::UnauthenticatedError(said), error);
+    case Cause::kBusy:
+    case Cause::kClientsFull:
+      return WithReply(absl::ResourceExhaustedError(said), error);
+    case Cause::kNoCluster:
+      return StandaloneError(node);
+    default:
+      return WithReply(absl::FailedPreconditionError(said), error);
   }
-  if (absl::StartsWith(error, "BUSY ") || absl::StartsWith(error, "ERR max number of clients")) {
-    return absl::ResourceExhaustedError(absl::StrCat(ToText(node), " says: ", error));
-  }
-  if (absl::StrContains(error, "cluster support disabled")) {
-    absl::Status status = absl::FailedPreconditionError(
-        absl::StrCat(ToText(node), " is no cluster node: start it with --cluster-enabled yes"));
-    status.SetPayload(kStandalonePayload, absl::Cord(ToText(node)));
-    return status;
-  }
-  return absl::FailedPreconditionError(absl::StrCat(ToText(node), " says: ", error));
+}
+
+absl::Status StandaloneError(const HostPort& node) {
+  absl::Status status = absl::FailedPreconditionError(
+      absl::StrCat(ToText(node), " is no cluster node: start it with --cluster-enabled yes"));
+  status.SetPayload(kStandalonePayload, absl::Cord(ToText(node)));
+  return status;
 }
 
 absl::StatusOr<HostPort> ParseHostPort(const std::string& text) {
@@ -136,11 +136,7 @@ std::optional<HostPort> StandaloneNodeIn(const absl::Status& error) {
 // Only a single port knows SENTINEL. A user without the right to it gets NOPERM there.
 bool IsSinglePort(RespClient& client) {
   const auto reply = client.Ask({"SENTINEL", "HELP"});
-  return reply.ok() && (!reply->is_error() || reply->text.starts_with("NOPERM"));
-}
-
-bool IsSinglePortError(const absl::Status& error) {
-  return error.GetPayload(kSinglePortPayload).has_value();
+  return reply.ok() && (!reply->is_error() || CauseOf(*reply) == Cause::kNoPermission);
 }
 
 absl::StatusOr<NodeLocation> ParseMyself(const std::string& cluster_nodes) {
@@ -164,7 +160,7 @@ absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& l
   if (login.password.empty()) {
     const auto pong = client->Ask({"PING"});
     if (!pong.ok()) return About(node, pong.status());
-    if (!pong->text.starts_with("NOAUTH")) return client;
+    if (CauseOf(*pong) != Cause::kNoAuth) return client;
     return FromError(node, pong->text, login.advice);
   }
   std::vector<std::string> auth = {"AUTH"};

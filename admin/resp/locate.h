@@ -16,9 +16,6 @@
 
 namespace slotmesh::admin {
 
-// The distance from a node's client port to its bus port, unless cluster-port is set.
-inline constexpr int kDefaultBusOffset = 10000;
-
 struct HostPort {
   std::string host;
   uint16_t port = 0;
@@ -34,9 +31,6 @@ inline constexpr char kLoginAdvice[] = "Give --user and --password-file, or set 
 // The status for the error reply `error` of `node`. A refused login ends with `login_advice`.
 absl::Status FromError(const HostPort& node, const std::string& error,
                        const std::string& login_advice = kLoginAdvice);
-
-// True for an error reply after which the same request may succeed later, or on another node.
-bool IsTransientError(std::string_view error);
 
 // The names and values in a reply to CONFIG GET. Empty for an error reply.
 std::map<std::string, std::string> ConfigPairs(const node::ReplyValue& reply);
@@ -74,12 +68,11 @@ struct NodeLocation {
 absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& open,
                                     bool want_secret);
 
+absl::Status StandaloneError(const HostPort& node);
 // The node that has caused this error of Locate() by not being in cluster mode.
 std::optional<HostPort> StandaloneNodeIn(const absl::Status& error);
 // REQUIRES: `client` leads to a slotmesh node.
 bool IsSinglePort(RespClient& client);
-// True if a single port has caused this error of Locate().
-bool IsSinglePortError(const absl::Status& error);
 
 // The id and bus port in the "myself" line of CLUSTER NODES. INVALID_ARGUMENT if there is none.
 absl::StatusOr<NodeLocation> ParseMyself(const std::string& cluster_nodes);

@@ -13,8 +13,7 @@
 #include <cstring>
 #include <utility>
 
-#include "absl/strings/cord.h"
-#include "absl/strings/match.h"
+#include "admin/resp/cause.h"
 #include "node/resp/request_text.h"
 #include "slots/base/strings.h"
 
@@ -23,12 +22,9 @@ namespace {
 
 constexpr char kClosed[] = "the node closed the connection";
 constexpr char kHungUp[] = "the node closed the connection before its first reply";
-constexpr char kNeverConnectedPayload[] = "slotmesh/never-connected";
 
 absl::Status NoConnection(const std::string& message) {
-  absl::Status status = absl::UnavailableError(message);
-  status.SetPayload(kNeverConnectedPayload, {});
-  return status;
+  return WithCause(absl::UnavailableError(message), Cause::kNeverConnected);
 }
 
 absl::Status Broken(const char* what) {
@@ -70,12 +66,6 @@ int ConnectSocket(const addrinfo& address, absl::Duration timeout) {
 
 }  // namespace
 
-bool NeverConnected(const absl::Status& status) {
-  return status.GetPayload(kNeverConnectedPayload).has_value();
-}
-
-bool HasHungUp(const absl::Status& status) { return absl::StrContains(status.message(), kHungUp); }
-
 absl::StatusOr<RespClient> RespClient::Connect(const std::string& host, uint16_t port,
                                                absl::Duration timeout,
                                                std::unique_ptr<node::TlsSession> tls) {
@@ -99,7 +89,7 @@ absl::StatusOr<RespClient> RespClient::Connect(const std::string& host, uint16_t
   RespClient client(fd, std::move(tls));
   const absl::Status status = client.tls_ == nullptr ? absl::OkStatus() : client.ShakeHands();
   if (status.ok()) return client;
-  return absl::Status(status.code(), StrCat(host, ":", port, ": ", ToStd(status.message())));
+  return CausedBy(status, {status.code(), StrCat(host, ":", port, ": ", ToStd(status.message()))});
 }
 
 absl::StatusOr<RespClient> RespClient::ConnectLocal(const std::string& path,
@@ -143,7 +133,8 @@ absl::StatusOr<std::string> RespClient::ReceiveBytes() {
   } while (size < 0 && errno == EINTR);
   const bool first = std::exchange(silent_, false);
   if (size > 0) return std::string(buffer.data(), static_cast<size_t>(size));
-  if (first && (size == 0 || errno == ECONNRESET)) return absl::UnavailableError(kHungUp);
+  if (first && (size == 0 || errno == ECONNRESET))
+    return WithCause(absl::UnavailableError(kHungUp), Cause::kHungUp);
   if (size == 0) return absl::UnavailableError(kClosed);
   if (errno != EAGAIN && errno != EWOULDBLOCK) return Broken("recv");
   return absl::DeadlineExceededError("the node did not reply in time");
@@ -160,8 +151,10 @@ absl::StatusOr<std::string> RespClient::Converse() {
   while (const size_t size = tls_->Read(absl::MakeSpan(part))) clear.append(part.data(), size);
   if (tls_->state() != node::TlsSession::State::kFailed) return clear;
   const std::string message = StrCat("TLS with the node failed: ", tls_->error());
-  if (!absl::StrContains(message, "certificate required")) return absl::UnavailableError(message);
-  return absl::UnauthenticatedError(StrCat(message, ". Give --tls-cert and --tls-key"));
+  const Cause cause = CauseOfTlsError(tls_->error());
+  if (cause != Cause::kOwnCertificateMissing)
+    return WithCause(absl::UnavailableError(message), cause);
+  return WithCause(absl::UnauthenticatedError(message + ". Give --tls-cert and --tls-key"), cause);
 }
 
 absl::Status RespClient::ShakeHands() {

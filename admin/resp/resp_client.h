@@ -1,6 +1,6 @@
 // A client of one node's client port, for the few questions that the command line asks there.
 //
-// Blocking, every call bounded by its timeout. Thread-compatible.
+// Blocking, every call bounded by its timeout. Errors carry a Cause. Thread-compatible.
 #ifndef SLOTMESH_ADMIN_RESP_RESP_CLIENT_H_
 #define SLOTMESH_ADMIN_RESP_RESP_CLIENT_H_
 
@@ -17,12 +17,6 @@
 #include "node/tls/tls.h"
 
 namespace slotmesh::admin {
-
-// True for an error of RespClient::Connect that occurred before the TCP connection existed.
-bool NeverConnected(const absl::Status& status);
-// True if the error, or one that it quotes, is a connection that the node has closed without a
-// reply.
-bool HasHungUp(const absl::Status& status);
 
 class RespClient {
  public:

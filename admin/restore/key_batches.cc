@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
+#include "admin/resp/cause.h"
 #include "admin/restore/large_value.h"
 #include "admin/session/advice.h"
 #include "node/codec/rdb_writer.h"
@@ -129,10 +130,9 @@ absl::Status KeyBatches::Account(const absl::Status& written, size_t keys) {
                                    ? "Some keys may be copied"
                                    : absl::StrCat("At least ", progress_.copied, " of ",
                                                   progress_.keys, " keys are copied");
-    return WithAdvice(
-        absl::Status(written.code(),
-                     absl::StrCat(absl::StripSuffix(written.message(), "."), ". ", copied)),
-        kResumeAdvice);
+    const std::string message =
+        absl::StrCat(absl::StripSuffix(written.message(), "."), ". ", copied);
+    return WithAdvice(CausedBy(written, {written.code(), message}), kResumeAdvice);
   }
   if (action_ == WriteAction::kLookUp) {
     return absl::CancelledError("interrupted before anything was changed");

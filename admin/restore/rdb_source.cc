@@ -6,7 +6,6 @@
 #include <system_error>
 #include <utility>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "admin/restore/large_value.h"
 #include "admin/session/advice.h"
@@ -27,10 +26,8 @@ absl::Status FaultOfFile(const std::string& path, const absl::Status& fault) {
   }
   return WithAdvice(
       absl::UnimplementedError(absl::StrCat(path, " cannot be imported: ", fault.message())),
-      absl::StrContains(fault.message(), "module")
-          ? "The import loads no modules. Start a server with the module on this file, and run: "
-            "slotmesh import HOST:PORT"
-          : "Start the old server on this file, and run: slotmesh import HOST:PORT");
+      "The import reads neither data of modules nor unknown formats. Start the old server on this "
+      "file, with its modules, and run: slotmesh import HOST:PORT");
 }
 
 // One pass over the bytes of an RDB file.

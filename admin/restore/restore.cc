@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/import/side_checks.h"
+#include "admin/resp/cause.h"
 #include "admin/restore/large_value.h"
 #include "admin/restore/memory_settings.h"
 #include "admin/restore/module_requirements.h"
@@ -117,7 +118,8 @@ absl::Status Restorer::CheckValue(const SavedKeys::Key& key, const Place& place)
   // A whole database may not exist yet, so the owner of a hash slot answers for it.
   const absl::Status fits = CheckValueSize(target_.writer(), place.database, key.entry);
   if (fits.ok()) return absl::OkStatus();
-  return {fits.code(), absl::StrCat("nothing was restored, because ", fits.message())};
+  return CausedBy(fits,
+                  {fits.code(), absl::StrCat("nothing was restored, because ", fits.message())});
 }
 
 absl::Status Restorer::CheckKeys(KeyBatches::GoOn go_on) {
@@ -257,8 +259,8 @@ absl::Status Restorer::Write(KeyBatches::GoOn go_on) {
   status = ApplyRequirements(report_.required_modules, target_);
   status.Update(ApplyConfig(config_.changes, target_, &report_.warnings));
   if (status.ok()) return status;
-  return absl::FailedPreconditionError(
-      absl::StrCat("the keys are restored, but not all users and settings: ", status.message()));
+  constexpr char kPartly[] = "the keys are restored, but not all users and settings: ";
+  return CausedBy(status, absl::FailedPreconditionError(absl::StrCat(kPartly, status.message())));
 }
 
 }  // namespace

@@ -5,11 +5,14 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "admin/resp/cause.h"
+#include "admin/resp/layout.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/session/client_probe.h"
 #include "admin/session/connect.h"
 #include "admin/view/member_name.h"
+#include "slots/base/host_port.h"
 #include "slots/ids.h"
 
 namespace slotmesh::admin {
@@ -28,9 +31,7 @@ std::optional<HostPort> FindRedirect(const HostPort& node, const OpenConnection&
   for (const int slot : {0, slots::kSlotCount / 2, slots::kSlotCount - 1}) {
     const auto reply = client->Ask({"EXISTS", ProbeKey(static_cast<slots::Slot>(slot))});
     if (!reply.ok()) break;
-    if (!reply->is_error() || !reply->text.starts_with("MOVED ")) continue;
-    const auto owner = ParseHostPort(reply->text.substr(reply->text.rfind(' ') + 1));
-    if (owner.ok()) return *owner;
+    if (CauseOf(*reply) == Cause::kMoved) return ServerIn(reply->text, node);
   }
   return std::nullopt;
 }
@@ -88,7 +89,7 @@ absl::StatusOr<ConnectOptions> FindRoute(const HostPort& node, bool replies, Con
     if (AskForRoute(neighbour, node, environment, &brief)) break;
   }
   if (brief.bus.empty()) {
-    const int port = node.port + kDefaultBusOffset;
+    const int port = node.port + kBusPortOffset;
     if (port > UINT16_MAX || environment.port_to_dial == nullptr) {
       return absl::NotFoundError("the node has no default bus port");
     }
@@ -124,7 +125,8 @@ absl::StatusOr<Session> ConnectEvenIfBlocked(const std::string& name, bool any_m
   if (!node || !options.bus.empty() || !open.ok()) return connect_directly();
   const absl::Status obstacle = Locate(*node, *open, /*want_secret=*/false).status();
   const bool refuses = absl::IsResourceExhausted(obstacle);
-  if (!refuses && (!IsUnreachable(obstacle) || NeverConnected(obstacle))) return connect_directly();
+  if (!refuses && (!IsUnreachable(obstacle) || CauseOf(obstacle) == Cause::kNeverConnected))
+    return connect_directly();
   absl::StatusOr<ConnectOptions> route = FindRoute(*node, refuses, brief, *open, environment);
   if (route.ok()) {
     route->timeout_seconds = options.timeout_seconds;

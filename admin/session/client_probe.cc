@@ -3,8 +3,9 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "admin/resp/cause.h"
+#include "admin/session/advice.h"
 #include "slots/slot_tag.h"
 
 namespace slotmesh::admin {
@@ -13,22 +14,23 @@ namespace {
 using ProbeKind = ProbeResult::Kind;
 
 ProbeKind KindOfFailure(const absl::Status& status) {
-  if (NeverConnected(status)) return ProbeKind::kUnreachable;
+  if (CauseOf(status) == Cause::kNeverConnected) return ProbeKind::kUnreachable;
   if (absl::IsUnauthenticated(status)) return ProbeKind::kLocked;
-  const bool silent = (absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status)) &&
-                      !absl::StrContains(status.message(), "TLS with the node failed");
+  const bool silent = IsUnreachable(status) && !IsTlsFailure(CauseOf(status));
   return silent ? ProbeKind::kSilent : ProbeKind::kRefused;
 }
 
 ProbeKind KindOfReply(const node::ReplyValue& reply) {
   if (!reply.is_error()) return ProbeKind::kServed;
-  if (reply.text.starts_with("NOAUTH")) return ProbeKind::kLocked;
+  const Cause cause = CauseOf(reply);
+  if (cause == Cause::kNoAuth) return ProbeKind::kLocked;
   // The user may not send this command, or rename-command hides it.
-  if (reply.text.starts_with("NOPERM") || reply.text.starts_with("ERR unknown")) {
+  if (cause == Cause::kNoPermission || cause == Cause::kUnknownCommand ||
+      cause == Cause::kUnknownSubcommand) {
     return ProbeKind::kNotTried;
   }
   // Clients follow ASK during a key-by-key move.
-  const bool normal = reply.text.starts_with("ASK ") || reply.text.starts_with("WRONGTYPE");
+  const bool normal = cause == Cause::kAsk || cause == Cause::kWrongType;
   return normal ? ProbeKind::kServed : ProbeKind::kRefused;
 }
 
@@ -59,7 +61,7 @@ ProbeResult ProbeClientPort(const OpenConnection& open, const ProbeTarget& targe
   ProbeResult result;
   const std::string id = TryRequest(*client, "a request", {"CLUSTER", "MYID"}, &result);
   if (result.kind == ProbeKind::kServed) result.id = id;
-  if (absl::StrContains(result.error, "cluster support disabled")) result.id = "";
+  if (CauseOfReply(result.error) == Cause::kNoCluster) result.id = "";
   const bool may_continue =
       result.kind == ProbeKind::kServed || result.kind == ProbeKind::kNotTried;
   if (!may_continue || !target.slot.has_value()) return result;

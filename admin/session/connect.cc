@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "admin/resp/cause.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/view/member_name.h"
@@ -28,14 +28,13 @@ struct Candidate {
 
 absl::Status WithConnectAdvice(const absl::Status& status) {
   if (!IsUnreachable(status)) return status;
-  // OpenSSL's words for the node's certificate, and for the node's verdict on the caller's.
-  if (absl::StrContains(status.message(), "certificate has expired") ||
-      absl::StrContains(status.message(), "certificate expired")) {
+  const Cause cause = CauseOf(status);
+  if (cause == Cause::kCertificateExpired || cause == Cause::kOwnCertificateExpired) {
     return WithAdvice(status,
                       "Replace the certificate files of the node, or those of --tls-cert. A node "
                       "with an expired certificate loads new files within seconds.");
   }
-  if (absl::StrContains(status.message(), "TLS with the node failed")) {
+  if (IsTlsFailure(cause)) {
     return WithAdvice(status,
                       "Check --tls-ca, --tls-cert and --tls-key, and that the port speaks TLS.");
   }
@@ -56,7 +55,8 @@ void Probe(Candidate* candidate, const ConnectOptions& options, const CliEnviron
   const absl::Time start = environment.now();
   const absl::StatusOr<NodeLocation> location =
       open.ok() ? Locate(candidate->address, *open, /*want_secret=*/false) : open.status();
-  const bool accepted = options.accepts_single_port && IsSinglePortError(location.status());
+  const bool accepted =
+      options.accepts_single_port && CauseOf(location.status()) == Cause::kSinglePort;
   candidate->answer = accepted ? absl::OkStatus() : location.status();
   candidate->timed_out = !location.ok() && environment.now() - start >= options.timeout() / 2;
   if (!location.ok() || candidate->id.empty() || location->id == candidate->id) return;
@@ -76,14 +76,18 @@ void ProbeAll(std::vector<Candidate>* candidates, size_t count, const ConnectOpt
 
 absl::Status NoneAnswers(const std::vector<Candidate>& candidates) {
   std::vector<std::string> reasons;
+  Cause cause = Cause::kOther;
   for (const Candidate& candidate : candidates) {
     // A refusal, such as a wrong password, says more than the silence of the others.
     if (!IsUnreachable(candidate.answer)) return candidate.answer;
     reasons.emplace_back(candidate.answer.message());
+    if (cause == Cause::kOther || cause == Cause::kNeverConnected)
+      cause = CauseOf(candidate.answer);
   }
   if (candidates.size() == 1) return WithConnectAdvice(candidates[0].answer);
-  return WithConnectAdvice(absl::UnavailableError(absl::StrCat(
-      "none of the ", candidates.size(), " members answers: ", absl::StrJoin(reasons, "; "))));
+  const std::string message = absl::StrCat("none of the ", candidates.size(),
+                                           " members answers: ", absl::StrJoin(reasons, "; "));
+  return WithConnectAdvice(WithCause(absl::UnavailableError(message), cause));
 }
 
 // Tries the first candidate briefly, then all briefly, then all with the full timeout.
@@ -141,10 +145,10 @@ absl::StatusOr<wire::ClusterStatus> StatusForLookUp(const std::string& name,
       seed.ok() ? ConnectTo(*seed, options, environment) : seed.status();
   auto status = session.ok() ? session->client->Status() : session.status();
   if (!IsUnreachable(status.status())) return status;
-  return WithAdvice(
-      absl::InvalidArgumentError(absl::StrCat(
-          name, " is not HOST:PORT, and it cannot be looked up: ", status.status().message())),
-      "Give HOST:PORT, or set SLOTMESH_NODE to the address of a running member.");
+  const std::string message = absl::StrCat(
+      name, " is not HOST:PORT, and it cannot be looked up: ", status.status().message());
+  return WithAdvice(CausedBy(status.status(), absl::InvalidArgumentError(message)),
+                    "Give HOST:PORT, or set SLOTMESH_NODE to the address of a running member.");
 }
 
 }  // namespace
@@ -209,7 +213,8 @@ absl::StatusOr<HostPort> AddressOfNamed(const std::string& name, const ConnectOp
   }
   const auto session = Connect(options, environment);
   // A standalone node or a single port shows no members, so a port alone means this machine again.
-  const bool alone = StandaloneNodeIn(session.status()) || IsSinglePortError(session.status());
+  const bool alone =
+      StandaloneNodeIn(session.status()) || CauseOf(session.status()) == Cause::kSinglePort;
   if (parts->port != 0 && alone) return ParseHostPort(name);
   if (!session.ok()) return session.status();
   const auto status = session->client->Status();

@@ -6,6 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "admin/resp/cause.h"
 #include "admin/session/advice.h"
 #include "admin/session/newcomer.h"
 #include "slots/base/text_file.h"
@@ -120,7 +121,7 @@ absl::Status CheckCanReplicate(const Session& cluster, const std::string& node,
   auto anonymous = OpenClient(source, {}, options.timeout(), /*tls=*/nullptr);
   if (!anonymous.ok()) return absl::OkStatus();
   const auto pong = anonymous->Ask({"PING"});
-  if (!pong.ok() || !pong->text.starts_with("NOAUTH")) return absl::OkStatus();
+  if (!pong.ok() || CauseOf(*pong) != Cause::kNoAuth) return absl::OkStatus();
   return WithAdvice(
       absl::FailedPreconditionError(absl::StrCat(ToText(*address),
                                                  " has no masterauth, and its primary ",

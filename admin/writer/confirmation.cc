@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "admin/resp/cause.h"
 #include "admin/resp/locate.h"
 
 namespace slotmesh::admin {

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "admin/resp/cause.h"
 #include "admin/writer/value_commands.h"
 #include "node/resp/errors.h"
 #include "node/resp/request_text.h"
@@ -35,7 +36,7 @@ absl::StatusOr<bool> LargeWrite::CanJoin() const {
   OwnerCall call{.write = [&request](ByteSink sink) { return sink(request); }, .changes = false};
   const absl::StatusOr<node::ReplyValue> reply = env_.call(call);
   if (!reply.ok()) return reply.status();
-  return reply->text == node::errors::kNoSuchKey || reply->text.starts_with("OOM ");
+  return reply->text == node::errors::kNoSuchKey || CauseOf(*reply) == Cause::kOutOfMemory;
 }
 
 absl::StatusOr<std::vector<LargeWrite::Method>> LargeWrite::Plan() const {
@@ -93,8 +94,8 @@ absl::StatusOr<bool> LargeWrite::Restore() {
   const absl::StatusOr<node::ReplyValue> reply = env_.call(call);
   may_be_written_ = may_be_written_ || call.may_have_run;
   if (!reply.ok()) return reply.status();
-  if (!reply->is_error() || reply->text.starts_with("BUSYKEY ")) return !reply->is_error();
-  return absl::FailedPreconditionError(reply->text);
+  if (!reply->is_error() || CauseOf(*reply) == Cause::kKeyExists) return !reply->is_error();
+  return RefusalOf(reply->text);
 }
 
 absl::Status LargeWrite::Fill(Method method, PartialKey& partial) const {
@@ -135,7 +136,7 @@ absl::StatusOr<bool> LargeWrite::Run() {
     if (!absl::IsFailedPrecondition(written.status())) return written;
     refusal.Update(written.status());
   }
-  if (refusal.message() != kBulkTooLong) return refusal;
+  if (CauseOf(refusal) != Cause::kBulkTooLong) return refusal;
   if (CanJoin().value_or(false)) {
     const absl::StatusOr<bool> written = Build(Method::kJoin);
     return written.ok() ? *written || may_be_written_ : written;

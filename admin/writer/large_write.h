@@ -34,9 +34,6 @@ struct RequestLimit {
   bool assumed = false;  // The server hides its settings, so the real limit may be lower.
 };
 
-// The reply to an argument above proto-max-bulk-len. The server then closes the connection.
-inline constexpr char kBulkTooLong[] = "ERR Protocol error: invalid bulk length";
-
 class LargeWrite {
  public:
   struct Environment {

@@ -5,9 +5,9 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "admin/resp/cause.h"
 #include "admin/resp/layout.h"
 #include "admin/writer/payload_forms.h"
-#include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 
 namespace slotmesh::admin {
@@ -28,24 +28,18 @@ absl::StatusOr<node::ReplyValue> CountReplicas(RespClient& probe) {
 }
 
 bool SaysKeyExists(const node::ReplyValue& reply, WriteAction action) {
-  if (reply.is_error()) return reply.text.starts_with("BUSYKEY ");
+  if (reply.is_error()) return CauseOf(reply) == Cause::kKeyExists;
   if (action == WriteAction::kAdd) return reply.is_null();
   return action == WriteAction::kLookUp && reply.integer > 0;
 }
 
 }  // namespace
 
-bool RefusesPayload(std::string_view error) {
-  return error == node::errors::kBadPayload || error == node::errors::kBadDataFormat;
-}
-
 absl::Status SelectOnTarget(RespClient& client, int database, const WriteTarget& target) {
   const absl::StatusOr<node::ReplyValue> reply = client.Ask({"SELECT", absl::StrCat(database)});
   if (!reply.ok() || !reply->is_error()) return reply.status();
-  if (IsTransientError(reply->text)) return absl::UnavailableError(reply->text);
-  if (reply->text.starts_with("NOPERM ")) {
-    return absl::FailedPreconditionError(absl::StrCat(target.name, ": ", reply->text));
-  }
+  if (IsTransientError(reply->text)) return TransientRefusalOf(reply->text);
+  if (CauseOf(*reply) == Cause::kNoPermission) return RefusalOf(reply->text, target.name + ": ");
   return absl::FailedPreconditionError(absl::StrCat(
       target.name, " has no database ", database, " (", reply->text, "). ",
       target.clustered
@@ -77,7 +71,7 @@ absl::Status OwnerLink::Enter(const KeyState& state, WriteAction action) {
     const auto reply = client_->Ask({"CLIENT", "WRITE-SAFETY", "async"});
     if (!reply.ok()) return reply.status();
     if (reply->is_error() && !IsTransientError(reply->text)) {
-      return absl::FailedPreconditionError(absl::StrCat(target_.name, " says: ", reply->text));
+      return RefusalOf(reply->text, target_.name + " says: ");
     }
   }
   if (action == WriteAction::kLookUp || std::exchange(prepared_, true)) return absl::OkStatus();
@@ -108,7 +102,7 @@ absl::StatusOr<bool> OwnerLink::LacksCopies(const std::string& key) {
   const absl::Time end = now_() + kWritePatience;
   absl::StatusOr<node::ReplyValue> reply = AskEmptyWrite(*client_, key);
   while (absl::IsDeadlineExceeded(reply.status()) && now_() < end) reply = client_->Next();
-  if (reply.ok()) return reply->is_error() && reply->text.starts_with(kNoCopies);
+  if (reply.ok()) return CauseOf(*reply) == Cause::kNoReplicas;
   if (!absl::IsDeadlineExceeded(reply.status())) return reply.status();
   return absl::UnavailableError(
       absl::StrCat("the shard of database ", database_,
@@ -128,26 +122,28 @@ absl::Status OwnerLink::Send(BatchEncoder::Keys keys, WriteAction action) {
 absl::StatusOr<bool> OwnerLink::Judge(const node::ReplyValue& reply, PendingKey& key,
                                       const WriteOptions& options) const {
   KeyState& state = *key.state;
+  const bool bad_payload = CauseOf(reply) == Cause::kBadPayload;
   if (SaysKeyExists(reply, options.action)) {
     if (key.may_be_written) return true;
     options.existing->push_back(state.key);
   } else if (!reply.is_error()) {
     if (options.action != WriteAction::kLookUp) return true;
-  } else if (RefusesPayload(reply.text) && RewriteHashForRedis(&state.payload)) {
+  } else if (bad_payload && RewriteHashForRedis(&state.payload)) {
     return false;
-  } else if (RefusesPayload(reply.text) && options.unreadable != nullptr) {
+  } else if (bad_payload && options.unreadable != nullptr) {
     options.unreadable->push_back(state.key);
   } else {
-    return absl::FailedPreconditionError(absl::StrCat(
-        target_.name, " refuses the key \"", absl::CHexEscape(state.key), "\"",
-        target_.clustered ? " on " + ToText(address_) : "", ": ", reply.text,
-        RefusesPayload(reply.text) ? ". The value needs a newer server or a module" : ""));
+    const std::string message =
+        absl::StrCat(target_.name, " refuses the key \"", absl::CHexEscape(state.key), "\"",
+                     target_.clustered ? " on " + ToText(address_) : "", ": ", reply.text,
+                     bad_payload ? ". The value needs a newer server or a module" : "");
+    return WithReply(absl::FailedPreconditionError(message), reply.text);
   }
   key.done = true;
   return false;
 }
 
-absl::Status OwnerLink::Receive(const WriteOptions& options, std::string* why) {
+absl::Status OwnerLink::Receive(const WriteOptions& options, absl::Status* why) {
   absl::Status refused;
   std::vector<PendingKey*> written;
   for (const BatchEncoder::Keys keys : std::exchange(unanswered_, {})) {
@@ -156,8 +152,8 @@ absl::Status OwnerLink::Receive(const WriteOptions& options, std::string* why) {
     if (keys.empty()) continue;
     const bool transient = reply->is_error() && IsTransientError(reply->text);
     if (transient) {
-      *why = reply->text;
-      lacks_copies_ = lacks_copies_ || reply->text.starts_with(kNoCopies);
+      *why = RefusalOf(reply->text);
+      lacks_copies_ = lacks_copies_ || CauseOf(*reply) == Cause::kNoReplicas;
     }
     if (keys.size() > 1) {
       // MSET replies OK, and MSETNX 1. Otherwise nothing is written, and each key is retried alone.
@@ -168,7 +164,7 @@ absl::Status OwnerLink::Receive(const WriteOptions& options, std::string* why) {
     } else if (transient) {
       PendingKey& key = *keys.front();
       key.importer =
-          reply->text.starts_with("ASK ") ? ServerIn(reply->text, address_) : std::nullopt;
+          CauseOf(*reply) == Cause::kAsk ? ServerIn(reply->text, address_) : std::nullopt;
       key.goes_alone = key.goes_alone || key.importer.has_value();
     } else {
       const absl::StatusOr<bool> taken = Judge(*reply, *keys.front(), options);
@@ -188,8 +184,7 @@ absl::StatusOr<node::ReplyValue> OwnerLink::Call(const OwnerCall& call, const st
   if (absl::IsUnavailable(status)) {
     // The server may have said why it closes the connection.
     const auto last = client_->Listen(absl::ZeroDuration()).value_or(std::nullopt);
-    if (last.has_value() && last->text == kBulkTooLong)
-      return absl::FailedPreconditionError(kBulkTooLong);
+    if (last.has_value() && CauseOf(*last) == Cause::kBulkTooLong) return RefusalOf(last->text);
   }
   if (!status.ok()) return status;
   const absl::Time end = now_() + absl::Seconds(call.loaded_bytes / kSlowestLoadBytesPerSecond);
@@ -198,12 +193,12 @@ absl::StatusOr<node::ReplyValue> OwnerLink::Call(const OwnerCall& call, const st
     absl::StatusOr<node::ReplyValue> reply = client_->Next();
     while (absl::IsDeadlineExceeded(reply.status()) && now_() < end) reply = client_->Next();
     if (!reply.ok()) return reply;
-    if (reply->text == kBulkTooLong) return absl::FailedPreconditionError(kBulkTooLong);
+    if (CauseOf(*reply) == Cause::kBulkTooLong) return RefusalOf(reply->text);
     if (!result.is_error()) result = *std::move(reply);
   }
   if (result.is_error()) {
     if (result.text.starts_with(kExecRefused)) result.text.erase(0, kExecRefused.size());
-    lacks_copies_ = result.text.starts_with(kNoCopies);
+    lacks_copies_ = CauseOf(result) == Cause::kNoReplicas;
   } else if (call.changes) {
     status = Confirm(key);
   }
@@ -217,8 +212,7 @@ absl::StatusOr<RequestLimit> OwnerLink::Limit() {
   RequestLimit limit;
   const auto reply = client_->Ask({"CONFIG", "GET", limit.directive, kBuffer});
   if (!reply.ok()) return reply.status();
-  if (reply->is_error() && IsTransientError(reply->text))
-    return absl::UnavailableError(reply->text);
+  if (reply->is_error() && IsTransientError(reply->text)) return TransientRefusalOf(reply->text);
   auto settings = ConfigPairs(*reply);
   limit.assumed = settings.empty();
   limit.bytes = node::ParseUint64(settings[limit.directive]).value_or(limit.bytes);
@@ -250,7 +244,7 @@ absl::Status OwnerLink::Confirm(const std::string& key, bool asks) {
       case Step::kDone:
         return absl::OkStatus();
       case Step::kRetry:
-        return absl::UnavailableError(reply->text);
+        return TransientRefusalOf(reply->text);
     }
     if (!reply.ok()) return reply.status();
   }

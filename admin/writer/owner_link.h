@@ -42,10 +42,6 @@ struct WriteTarget {
 
 // How long the destination may refuse writes for a passing reason.
 inline constexpr absl::Duration kWritePatience = absl::Minutes(1);
-inline constexpr std::string_view kNoCopies = "NOREPLICAS ";
-
-// True for the errors with which RESTORE refuses a payload that it cannot load.
-bool RefusesPayload(std::string_view error);
 
 // FAILED_PRECONDITION if the destination lacks the database, or denies it to the user.
 absl::Status SelectOnTarget(RespClient& client, int database, const WriteTarget& target);
@@ -61,7 +57,7 @@ class OwnerLink {
   // Borrows `keys` until Receive returns.
   absl::Status Send(BatchEncoder::Keys keys, WriteAction action);
   // Reads the replies, and marks the keys that are done. Sets *why to the last transient error.
-  absl::Status Receive(const WriteOptions& options, std::string* why);
+  absl::Status Receive(const WriteOptions& options, absl::Status* why);
 
   // Makes one attempt of a call about `key`. Returns the first error reply, which may be transient,
   // or else the last reply.

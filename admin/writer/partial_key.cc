@@ -1,5 +1,6 @@
 #include "admin/writer/partial_key.h"
 
+#include "admin/resp/cause.h"
 #include "node/codec/crc64.h"
 #include "node/resp/errors.h"
 #include "node/resp/request_text.h"
@@ -36,7 +37,7 @@ absl::StatusOr<std::vector<node::ReplyValue>> PartialKey::Transact(OwnerCall& ca
   absl::StatusOr<node::ReplyValue> reply = call_(call);
   requests_.clear();
   if (!reply.ok()) return reply.status();
-  if (reply->is_error()) return absl::FailedPreconditionError(reply->text);
+  if (reply->is_error()) return RefusalOf(reply->text);
   if (reply->elements.size() != commands) return PartsLost();
   return std::move(reply->elements);
 }
@@ -55,7 +56,7 @@ absl::Status PartialKey::SendPart(const std::string& name, uint64_t loaded_bytes
   if (!replies.ok()) return replies.status();
   if (replies->front().integer != deadline_) return PartsLost();
   for (const node::ReplyValue& reply : *replies) {
-    if (reply.is_error()) return absl::FailedPreconditionError(reply.text);
+    if (reply.is_error()) return RefusalOf(reply.text);
   }
   deadline_ = replies->back().integer;
   return absl::OkStatus();
@@ -100,8 +101,7 @@ absl::StatusOr<bool> PartialKey::Publish(const Publication& publication) {
     if (replies->front().integer != 1) return PartsLost();
     const node::ReplyValue& renamed = (*replies)[1];
     if (!renamed.is_error()) return replace || renamed.integer == 1;
-    if (renamed.text != node::errors::kNoSuchKey)
-      return absl::FailedPreconditionError(renamed.text);
+    if (renamed.text != node::errors::kNoSuchKey) return RefusalOf(renamed.text);
   }
   // The value has expired. As with RESTORE, it still replaces the old one.
   if (!replace) return true;

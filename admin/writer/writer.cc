@@ -5,6 +5,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "admin/resp/cause.h"
 #include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 
@@ -74,7 +75,7 @@ int ClusterWriter::ServerOf(const PendingKey& key) {
 void ClusterWriter::DropIfFailed(int owner, const absl::Status& status) {
   if (status.ok()) return;
   if (absl::IsFailedPrecondition(status)) batch_.refused.Update(status);
-  batch_.why = ToStd(status.message());
+  batch_.why = status;
   for (PendingKey* key : batch_.shares[owner])
     key->may_be_written = batch_.options.action == WriteAction::kAdd;
   owners_.erase(owner);
@@ -85,11 +86,11 @@ void ClusterWriter::SendBatch() {
   const WriteAction action = batch_.options.action;
   std::map<int, std::vector<PendingKey*>> shares;
   for (PendingKey& key : batch_.keys) shares[ServerOf(key)].push_back(&key);
-  batch_.why.clear();
+  batch_.why = absl::OkStatus();
   batch_.shares.clear();
   for (const auto& [owner, share] : shares) {
     if (const absl::Status connected = Connect(owner); !connected.ok()) {
-      batch_.why = ToStd(connected.message());
+      batch_.why = connected;
       for (PendingKey* key : share) key->importer.reset();
       continue;
     }
@@ -110,16 +111,20 @@ void ClusterWriter::ReceiveBatch() {
   std::erase_if(batch_.keys, [](const PendingKey& key) { return key.done; });
 }
 
-absl::Status ClusterWriter::Recover(const std::string& why, absl::Time begin) {
+absl::Status ClusterWriter::Recover(const absl::Status& why, absl::Time begin) {
+  const Cause cause = CauseOf(why);
   if (env_.now() - begin > kWritePatience) {
-    if (!why.starts_with("ASK "))
-      return absl::UnavailableError(absl::StrCat(env_.name, " does not take writes: ", why));
+    if (cause != Cause::kAsk) {
+      return WithReply(
+          absl::UnavailableError(absl::StrCat(env_.name, " does not take writes: ", why.message())),
+          ReplyIn(why));
+    }
     return absl::FailedPreconditionError(
-        absl::StrCat("a slot of ", env_.name, " stays open (", why,
+        absl::StrCat("a slot of ", env_.name, " stays open (", why.message(),
                      "). Finish its move, for example with valkey-cli --cluster fix"));
   }
-  if (why.empty() || why.starts_with(kNoCopies)) return absl::OkStatus();
-  if (!why.starts_with("MOVED ")) env_.sleep(kWriterPause);
+  if (why.ok() || cause == Cause::kNoReplicas) return absl::OkStatus();
+  if (cause != Cause::kMoved) env_.sleep(kWriterPause);
   (void)Find();  // It also closes all connections, with the replies that are outstanding.
   return absl::OkStatus();
 }
@@ -169,7 +174,7 @@ absl::Status ClusterWriter::WithOwner(const KeyState& state, WriteAction action,
       }
     }
     first_failure = std::min(first_failure, env_.now());
-    status = Recover(std::string(status.message()), first_failure);
+    status = Recover(status, first_failure);
     if (!status.ok()) owners_.erase(owner);
   }
   return status;
@@ -181,9 +186,9 @@ absl::StatusOr<node::ReplyValue> ClusterWriter::Call(const KeyState& state, Owne
   const absl::Status status = WithOwner(state, action, [&](OwnerLink& link) {
     reply = link.Call(call, state.key);
     call.may_have_run =
-        call.may_have_run || (!reply.ok() && reply.status().message() != kBulkTooLong);
+        call.may_have_run || (!reply.ok() && CauseOf(reply.status()) != Cause::kBulkTooLong);
     const bool transient = reply.ok() && reply->is_error() && IsTransientError(reply->text);
-    return transient ? absl::UnavailableError(reply->text) : reply.status();
+    return transient ? TransientRefusalOf(reply->text) : reply.status();
   });
   if (!status.ok()) return status;
   return reply;
@@ -214,7 +219,7 @@ absl::Status ClusterWriter::NameKey(const KeyState& state, const absl::Status& s
   const std::string key = absl::StrCat("key \"", absl::CHexEscape(state.key), "\": ");
   const std::string what =
       absl::IsFailedPrecondition(status) ? env_.name + " refuses the " : "cannot write the large ";
-  return {status.code(), absl::StrCat(what, key, status.message())};
+  return CausedBy(status, {status.code(), absl::StrCat(what, key, status.message())});
 }
 
 absl::Status ClusterWriter::CheckLarge(const KeyState& state, const EncodedValue& value) {
@@ -228,7 +233,7 @@ absl::Status ClusterWriter::WriteLarge(const KeyState& state, const EncodedValue
   if (!write.ok()) return write.status();
   const absl::StatusOr<bool> written = write->Run();
   if (written.ok() && !*written) options.existing->push_back(state.key);
-  if (options.unreadable == nullptr || !RefusesPayload(ToStd(written.status().message())))
+  if (options.unreadable == nullptr || CauseOf(written.status()) != Cause::kBadPayload)
     return NameKey(state, written.status());
   options.unreadable->push_back(state.key);
   return absl::OkStatus();
@@ -287,7 +292,7 @@ absl::Status ClusterWriter::CheckRoom(const std::set<int>& databases, bool repla
   const absl::StatusOr<uint64_t> there = CountKeys(databases, &denied);
   if (!there.ok()) return there.status();
   if (*there > 0 && !replace) {
-    return absl::FailedPreconditionError(
+    return absl::AlreadyExistsError(
         absl::StrCat(env_.name, " has ", Counted(*there, "key"),
                      " already: with --replace they stay, and those of the same name get what "
                      "the source has"));
@@ -315,7 +320,7 @@ absl::Status ClusterWriter::ScanAll(
         client->Ask({"SELECT", absl::StrCat(database)});
     if (!selected.ok()) return selected.status();
     if (selected->text.starts_with("ERR ")) continue;  // It has no such database.
-    if (selected->is_error()) return About(primary, absl::UnavailableError(selected->text));
+    if (selected->is_error()) return About(primary, TransientRefusalOf(selected->text));
     std::string cursor = "0";
     do {
       absl::StatusOr<node::ReplyValue> page =

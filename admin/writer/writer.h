@@ -61,8 +61,8 @@ class ClusterWriter {
   // False for a standalone server and for a single port.
   absl::StatusOr<bool> IsClustered();
   absl::StatusOr<std::vector<HostPort>> Primaries();
-  // FAILED_PRECONDITION if the destination lacks one of the databases, or has keys in them and
-  // `replace` is false.
+  // FAILED_PRECONDITION if the destination lacks one of the databases. ALREADY_EXISTS if it has
+  // keys in them and `replace` is false.
   absl::Status CheckRoom(const std::set<int>& databases, bool replace);
   // False if the destination has a key in the database, or does not say. FAILED_PRECONDITION if it
   // lacks the database.
@@ -79,8 +79,8 @@ class ClusterWriter {
     std::vector<PendingKey> keys = {};
     // The rest is about the present attempt. `shares` has the keys that each owner has got.
     std::map<int, std::vector<PendingKey*>> shares = {};
-    // Why some keys are not done. Empty if they only need another form of request.
-    std::string why = {};
+    // Why some keys are not done. OK if they only need another form of request.
+    absl::Status why = {};
     absl::Status refused = {};
   };
 
@@ -102,7 +102,7 @@ class ClusterWriter {
   void ReceiveBatch();
   void DropIfFailed(int owner, const absl::Status& status);
   // Prepares the next attempt after a transient error. Fails kWritePatience after `begin`.
-  absl::Status Recover(const std::string& why, absl::Time begin);
+  absl::Status Recover(const absl::Status& why, absl::Time begin);
   // Repeats `use` with the key's owner until it returns OK, FAILED_PRECONDITION or CANCELLED.
   absl::Status WithOwner(const KeyState& state, WriteAction action,
                          absl::FunctionRef<absl::Status(OwnerLink&)> use);

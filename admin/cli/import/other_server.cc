@@ -5,6 +5,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/substitute.h"
+#include "admin/resp/cause.h"
 #include "admin/session/advice.h"
 
 namespace slotmesh::admin {
@@ -15,7 +16,8 @@ absl::Status WithOtherServerAdvice(const absl::Status& error, const HostPort& ad
   const auto advise = [&](const absl::Status& status, const char* advice) {
     return WithAdvice(status, absl::Substitute(advice, server.role));
   };
-  if (NeverConnected(error)) return advise(error, "Check that the $0 runs and is reachable.");
+  if (CauseOf(error) == Cause::kNeverConnected)
+    return advise(error, "Check that the $0 runs and is reachable.");
   if (absl::IsUnauthenticated(error) || absl::IsResourceExhausted(error) ||
       absl::IsFailedPrecondition(error)) {
     return error;
@@ -24,7 +26,7 @@ absl::Status WithOtherServerAdvice(const absl::Status& error, const HostPort& ad
     return advise(error,
                   "Check --$0-tls-ca, --tls-cert and --tls-key, and that the port speaks TLS.");
   }
-  // A TLS port answers plain text with an alert, or closes the connection. The new message keeps
+  // A TLS port answers plain text with an alert, or closes the connection. The new status keeps
   // Invocation::Fail() from advising the cluster's options.
   return advise(absl::IsDeadlineExceeded(error) ? error
                                                 : absl::UnavailableError(absl::StrCat(

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/cli/progress.h"
 #include "admin/cli/table.h"
+#include "admin/resp/cause.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/blocked_node.h"
 #include "admin/session/choose.h"
@@ -24,7 +25,7 @@ absl::StatusOr<node::ReplyValue> MemberPorts::Member::Ask(const std::vector<std:
   absl::StatusOr<node::ReplyValue> reply = client->Ask(words);
   if (!reply.ok()) return About(port, reply.status());
   if (!reply->is_error()) return reply;
-  if (reply->text.starts_with("ERR unknown command")) {
+  if (CauseOf(*reply) == Cause::kUnknownCommand) {
     return absl::FailedPreconditionError(
         absl::StrCat(name, " lacks ", words[0], ". It runs an older release, or has renamed it"));
   }

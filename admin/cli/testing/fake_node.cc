@@ -10,6 +10,7 @@
 #include "absl/time/clock.h"
 #include "admin/resp/locate.h"
 #include "slots/base/check.h"
+#include "slots/base/host_port.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -25,7 +26,7 @@ std::string Bulk(const std::string& text) { return StrCat("$", text.size(), "\r\
 // Binds again while the system picks a port that is too high to have a default bus port.
 DeadPort::DeadPort(Kind kind) {
   constexpr int kTriesMax = 100;
-  for (int tries = 0; port_ == 0 || port_ > UINT16_MAX - kDefaultBusOffset; ++tries) {
+  for (int tries = 0; port_ == 0 || port_ > UINT16_MAX - kBusPortOffset; ++tries) {
     CHECK(tries < kTriesMax);
     if (tries > 0) close(fd_);
     fd_ = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);

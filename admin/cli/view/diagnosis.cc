@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "admin/cli/view/diagnosis_parts.h"
+#include "admin/resp/cause.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/rpc/wire_finding.h"
 #include "admin/session/advice.h"
@@ -100,9 +101,9 @@ std::string WhatFails(const wire::ClusterStatus& status, const wire::Node& node,
   }
   if (probe.kind == Kind::kNotTried || probe.kind == Kind::kServed) return "";
   if (probe.kind == Kind::kLocked && !login_works) return "";
-  if (probe.error.starts_with("CLUSTERDOWN") && !IsServing(status)) return "";
-  const bool lacks_copy =
-      probe.error.starts_with("LOADING") || probe.error.starts_with("MASTERDOWN");
+  if (CauseOfReply(probe.error) == Cause::kClusterDown && !IsServing(status)) return "";
+  const bool lacks_copy = CauseOfReply(probe.error) == Cause::kLoading ||
+                          CauseOfReply(probe.error) == Cause::kPrimaryDown;
   if (lacks_copy && IsReplica(node) && LinkOf(node) == LinkState::kSyncing) return "";
   return StrCat(probe.request, " to ", AddressText(node), " fails: ", probe.error);
 }
@@ -156,7 +157,7 @@ void AddFailedRequests(const Survey& survey, wire::ClusterStatus* status) {
     std::string cause = WhatFails(*status, node, probe, login_works);
     if (cause.empty()) continue;
     // A member of an older release does not report that it is busy.
-    if (probe.error.starts_with("BUSY ")) {
+    if (CauseOfReply(probe.error) == Cause::kBusy) {
       Add(BusyFinding(AddressText(node), probe.error), &node, status);
       continue;
     }
@@ -223,14 +224,12 @@ bool HasUnexplainedFailure(const wire::ClusterStatus& status) {
 }
 
 wire::Finding FindingOfRefusal(const HostPort& node, const absl::Status& refusal) {
-  const std::string message(refusal.message());
-  if (const size_t busy = message.find("BUSY "); busy != std::string::npos) {
-    return ToWire(diagnosis::BusyFinding(ToText(node), message.substr(busy)));
-  }
+  if (CauseOf(refusal) == Cause::kBusy)
+    return ToWire(diagnosis::BusyFinding(ToText(node), ReplyIn(refusal)));
   return ToWire(
       Finding{.severity = Finding::Severity::kError,
               .state = ClusterCondition::kClientsFull,
-              .cause = message,
+              .cause = std::string(refusal.message()),
               .consequence = "It refuses new connections, and cannot tell this tool the secret.",
               .advice = AdviceOf(refusal)});
 }
