@@ -15,6 +15,7 @@
 #include "admin/repository/names.h"
 #include "admin/repository/stored_file.h"
 #include "admin/resp/backup_calls.h"
+#include "admin/resp/layout.h"
 #include "admin/session/advice.h"
 #include "node/threads/in_parallel.h"
 
@@ -85,11 +86,11 @@ class FullBackupRun {
 
 void FullBackupRun::Begin(Job& job) const {
   const backup::ShardLayout& shard = *job.need.shard;
-  ShardSnapshot::Wish wish{.primary = ToHostPort(shard.primary)};
-  for (const backup::NodeAddress& replica : shard.replicas) {
+  ShardSnapshot::Wish wish{.primary = shard.primary};
+  for (const HostPort& replica : shard.replicas) {
     const bool usable = !options_.from_primaries && !job.need.overlay &&
-                        !failed_replicas_.contains(ToText(ToHostPort(replica)));
-    if (usable) wish.replica = ToHostPort(replica);
+                        !failed_replicas_.contains(ToText(replica));
+    if (usable) wish.replica = replica;
   }
   if (job.need.overlay || job.need.slots != shard.slots) wish.slots = job.need.slots;
   job.before_ms = NowMillis();
@@ -205,7 +206,7 @@ absl::Status FullBackupRun::RunRound(const std::vector<SlotCover::Need>& needs,
     progress_.keys -= job.progress.keys;
     progress_.keys_total -= job.progress.keys_total;
     const bool on_replica =
-        !job.part.node.empty() && job.part.node != ToText(ToHostPort(job.need.shard->primary));
+        !job.part.node.empty() && job.part.node != ToText(job.need.shard->primary);
     if (on_replica) failed_replicas_.insert(job.part.node);
     const bool passes = !job.target_failed && !absl::IsCancelled(job.status) &&
                         (on_replica || MayPassSoon(job.status));

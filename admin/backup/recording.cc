@@ -14,7 +14,7 @@ absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
   std::vector<RecorderInfo> recorders;
   for (const backup::ShardLayout& shard : layout->shards) {
     if (shard.slots.empty()) continue;
-    const HostPort node = ToHostPort(shard.primary);
+    const HostPort node = shard.primary;
     absl::StatusOr<RespClient> client = open_(node);
     const absl::StatusOr<node::ReplyValue> info =
         client.ok() ? client->Ask({"INFO", "persistence", "replication"}) : client.status();

@@ -14,6 +14,7 @@
 
 #include "absl/status/statusor.h"
 #include "admin/resp/backup_calls.h"
+#include "admin/resp/layout.h"
 #include "admin/session/session.h"
 
 namespace slotmesh::admin {

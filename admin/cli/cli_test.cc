@@ -164,15 +164,6 @@ TEST(ParseHostPort, TakesTheUsualForms) {
   }
 }
 
-TEST(ParseMyself, FindsTheBusPortAndSurvivesJunk) {
-  const std::string line = "abc 10.0.0.1:7000@17005,name myself,master - 0 0 1 connected 0-5\n";
-  EXPECT_EQ(ParseMyself("x 1:2@3 master - 0 0 1 connected\n" + line)->bus_port, 17005);
-  EXPECT_EQ(ParseMyself(line)->id, "abc");
-  for (size_t i = 0; i < 20; ++i) (void)ParseMyself(line.substr(0, i));
-  EXPECT_FALSE(ParseMyself("").ok());
-  EXPECT_FALSE(ParseMyself("a 1:2@x myself - 0 0 1 connected 0").ok());
-}
-
 TEST(Table, DropsColumnsAndThenCutsCellsToFit) {
   Table table({"KEY~", "TYPE", ">N"});
   table.Add({"éééééééééé0123456789abcdefghij", "string", "5"});

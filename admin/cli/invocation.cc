@@ -36,7 +36,7 @@ int ExitCodeOf(const absl::Status& status) {
 absl::StatusOr<const wire::Node*> Invocation::FindMember(const wire::ClusterStatus& status,
                                                          const std::string& name) const {
   auto found = admin::FindMember(status, name, environment.resolve);
-  const std::optional<AddressParts> address = SplitAddress(name);
+  const std::optional<HostPort> address = SplitAddress(name);
   if (!absl::IsNotFound(found.status()) || !address || address->host.empty() ||
       address->port == 0) {
     return found;

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/import/source.h"
 #include "admin/resp/layout.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 
@@ -17,10 +18,9 @@ absl::StatusOr<CopySide> CopySide::Open(const HostPort& seed, const OpenConnecti
                                         bool by_database) {
   absl::StatusOr<RespClient> client = open(seed);
   if (!client.ok()) return client.status();
-  const absl::StatusOr<Routes> routes = ReadRoutes(*client, seed);
-  if (!routes.ok()) return routes.status();
+  ASSIGN_OR_RETURN(const Layout layout, ReadClientLayout(seed, *client));
   Kind kind = Kind::kCluster;
-  if (!routes->clustered) {
+  if (!layout.clustered) {
     const absl::StatusOr<node::ReplyValue> info = client->Ask({"INFO", "server"});
     if (!info.ok()) return About(seed, info.status());
     const bool single = absl::StrContains(info->text, "slotmesh_version:") && IsSinglePort(*client);

@@ -25,29 +25,20 @@ InfoFields AskFields(RespClient& client, const std::vector<std::string>& words) 
 
 // Includes the primaries without hash slots, which may have whole databases.
 std::vector<HostPort> AllPrimaries(const CopySide& side) {
-  constexpr size_t kWordsBeforeSlots = 8;
   std::vector<HostPort> primaries = side.Primaries();
   if (side.kind() != CopySide::Kind::kCluster || primaries.empty()) return primaries;
   absl::StatusOr<RespClient> client = side.open()(primaries.front());
-  const std::string nodes = client.ok() ? AskOrEmpty(*client, {"CLUSTER", "NODES"}).text : "";
-  for (const absl::string_view line : absl::StrSplit(nodes, '\n')) {
-    const std::vector<std::string> words = absl::StrSplit(line, ' ');
-    if (words.size() != kWordsBeforeSlots || words[2] != "master") continue;
-    const absl::StatusOr<HostPort> address = ParseHostPort(words[1].substr(0, words[1].find('@')));
-    if (address.ok()) primaries.push_back(*address);
+  const auto nodes = client.ok() ? AskClusterNodes(primaries.front(), *client) : client.status();
+  for (const ListedNode& node : nodes.value_or(std::vector<ListedNode>())) {
+    if (node.is_healthy_primary && node.slots.empty()) primaries.push_back(node.address);
   }
   return primaries;
 }
 
 // Also counts the replicas that have lost their connection.
-uint64_t CountOwnReplicas(const std::string& cluster_nodes) {
-  const absl::StatusOr<NodeLocation> myself = ParseMyself(cluster_nodes);
-  uint64_t replicas = 0;
-  for (const absl::string_view line : absl::StrSplit(cluster_nodes, '\n')) {
-    const std::vector<absl::string_view> words = absl::StrSplit(line, ' ');
-    if (myself.ok() && words.size() > 3 && words[3] == myself->id) ++replicas;
-  }
-  return replicas;
+uint64_t CountOwnReplicas(const HostPort& primary, RespClient& client) {
+  const auto nodes = AskClusterNodes(primary, client);
+  return nodes.ok() ? std::ranges::count(*nodes, nodes->front().id, &ListedNode::primary) : 0;
 }
 
 // The replicas that INFO lists at `offset` or later. Tools that sync have the port 0.
@@ -74,8 +65,7 @@ std::vector<std::string> FindLaggingShards(const CopySide& side, const ReadEnvir
     const InfoFields info = AskFields(*client, {"INFO", "replication"});
     uint64_t replicas = CountReplicasAt(info, 0);
     if (side.kind() == CopySide::Kind::kCluster && info.contains("role"))
-      replicas =
-          std::max(replicas, CountOwnReplicas(AskOrEmpty(*client, {"CLUSTER", "NODES"}).text));
+      replicas = std::max(replicas, CountOwnReplicas(primary, *client));
     if (replicas > 0) shards.push_back({primary, InfoNumber(info, "master_repl_offset"), replicas});
   }
   const absl::Time end = env.now() + kAckPatience;

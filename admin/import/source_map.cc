@@ -1,10 +1,9 @@
 #include "admin/import/source_map.h"
 
+#include <algorithm>
 #include <utility>
 
-#include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
-#include "absl/strings/str_split.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -12,46 +11,22 @@ namespace {
 // A slot that has just moved on again and again.
 constexpr int kHopsMax = 5;
 
-// The slots in "[93->-ID]" behind the line of CLUSTER NODES that says "myself", with the addresses
-// of those ids.
-std::vector<std::pair<slots::Slot, HostPort>> LeavingSlots(const std::string& cluster_nodes,
-                                                           const HostPort& asked) {
-  std::map<std::string, HostPort> nodes;
-  std::vector<std::pair<uint32_t, std::string>> leaving;
-  for (const std::string& line : std::vector<std::string>(absl::StrSplit(cluster_nodes, '\n'))) {
-    const std::vector<std::string> words = absl::StrSplit(line, ' ');
-    if (words.size() < 8) continue;
-    std::string address = words[1].substr(0, words[1].find('@'));
-    if (absl::StartsWith(address, ":")) address.insert(0, asked.host);
-    if (const auto parsed = ParseHostPort(address); parsed.ok()) nodes[words[0]] = *parsed;
-    if (!absl::StrContains(words[2], "myself")) continue;
-    for (size_t i = 8; i < words.size(); ++i) {
-      const std::pair<std::string, std::string> parts = absl::StrSplit(words[i], "->-");
-      uint32_t slot = 0;
-      if (!absl::StartsWith(parts.first, "[") || parts.second.empty()) continue;
-      if (!absl::SimpleAtoi(parts.first.substr(1), &slot) || slot >= slots::kSlotCount) continue;
-      leaving.emplace_back(slot, parts.second.substr(0, parts.second.find(']')));
-    }
-  }
-  std::vector<std::pair<slots::Slot, HostPort>> found;
-  for (const auto& [slot, id] : leaving) {
-    if (nodes.contains(id)) found.emplace_back(static_cast<slots::Slot>(slot), nodes[id]);
-  }
-  return found;
-}
-
 }  // namespace
 
 absl::StatusOr<SourceMap::Word> SourceMap::Ask(const HostPort& server) const {
-  absl::StatusOr<RespClient> client = open_(server);
-  if (!client.ok()) return client.status();
-  absl::StatusOr<Routes> routes = ReadRoutes(*client, server);
-  if (!routes.ok()) return routes.status();
-  Word word{.routes = *std::move(routes)};
+  ASSIGN_OR_RETURN(RespClient client, open_(server));
+  ASSIGN_OR_RETURN(const Layout layout, ReadClientLayout(server, client));
+  Word word{.routes = Routes(layout)};
   for (const HostPort& primary : word.routes.primaries) word.primaries.push_back(ToText(primary));
-  const absl::StatusOr<node::ReplyValue> nodes = client->Ask({"CLUSTER", "NODES"});
-  if (!nodes.ok()) return nodes.status();
-  if (!nodes->is_error()) word.leaving = LeavingSlots(nodes->text, server);
+  const auto nodes = AskClusterNodes(server, client);
+  if (absl::IsUnavailable(nodes.status()) || absl::IsDeadlineExceeded(nodes.status()))
+    return nodes.status();
+  if (!nodes.ok()) return word;
+  for (const auto& [slot, id] : nodes->front().leaving) {
+    const auto target = std::ranges::find(*nodes, id, &ListedNode::id);
+    if (target != nodes->end() && target->address.port != 0)
+      word.leaving.emplace_back(slot, target->address);
+  }
   return word;
 }
 

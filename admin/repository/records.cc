@@ -120,7 +120,7 @@ void Fields(Visit& visit, FullManifest& x) {
 }
 
 template <typename Visit>
-void Fields(Visit& visit, NodeAddress& x) {
+void Fields(Visit& visit, admin::HostPort& x) {
   visit("host", x.host);
   visit("port", x.port);
 }

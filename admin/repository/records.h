@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "admin/repository/names.h"
+#include "admin/view/address.h"
 #include "slots/slot_set.h"
 #include "slots/whole_slots.h"
 
@@ -117,17 +118,13 @@ struct FullManifest {
 
 // --- Replies of SERVERBACKUP. ---
 
-struct NodeAddress {
-  std::string host;   // Empty: that of the node that was asked.
-  uint16_t port = 0;  // 0: it is the node that was asked.
-};
-
+// In an address, an empty host is that of the asked node, and the port 0 means that node itself.
 struct ShardLayout {
   std::string id;
   slots::SlotSet slots;
   std::vector<slots::Slot> importing;
-  NodeAddress primary;
-  std::vector<NodeAddress> replicas;  // Only live ones.
+  admin::HostPort primary;
+  std::vector<admin::HostPort> replicas;  // Only live ones.
 };
 
 struct Layout {

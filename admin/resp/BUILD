@@ -1,5 +1,5 @@
 # A blocking client of a node's client port.
-load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 load("//bazel:optimisation.bzl", "COLD")
 
 cc_folder(
@@ -13,4 +13,9 @@ cc_folder(
         "//slots",
         "@absl",
     ],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [":resp"],
 )

@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/status/statusor.h"
 #include "admin/repository/records.h"
@@ -31,26 +30,6 @@ template <typename Record>
 absl::StatusOr<Record> AskForRecord(const HostPort& node, RespClient& client,
                                     const std::string& subcommand) {
   return RecordOfReply<Record>(node, client.Ask({"SERVERBACKUP", subcommand}));
-}
-
-// Follows the layout of a cluster, also after the first member has failed. Thread-compatible.
-class LayoutFinder {
- public:
-  LayoutFinder(HostPort member, OpenConnection open)
-      : members_{std::move(member)}, open_(std::move(open)) {}
-
-  // All addresses in the layout are complete.
-  absl::StatusOr<backup::Layout> Ask();
-  // The node that has answered last.
-  const HostPort& member() const { return members_.front(); }
-
- private:
-  std::vector<HostPort> members_;
-  OpenConnection open_;
-};
-
-inline HostPort ToHostPort(const backup::NodeAddress& address) {
-  return {address.host, address.port};
 }
 
 }  // namespace slotmesh::admin

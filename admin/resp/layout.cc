@@ -5,7 +5,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/types/span.h"
+#include "admin/resp/backup_calls.h"
 #include "admin/resp/cause.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -18,29 +20,27 @@ HostPort AddressIn(const node::ReplyValue& member, const HostPort& asked) {
 }
 
 // A range of CLUSTER SLOTS: first slot, last slot, the primary as [host, port, ...], replicas.
-bool AddRange(const node::ReplyValue& range, const HostPort& asked, Routes* routes) {
+bool AddRange(const node::ReplyValue& range, const HostPort& asked, Layout* layout) {
   if (range.elements.size() < 3 || range.elements[2].elements.size() < 2) return false;
   const int64_t first = range.elements[0].integer;
   const int64_t last = range.elements[1].integer;
   if (first < 0 || first > last || last >= slots::kSlotCount) return false;
   const HostPort address = AddressIn(range.elements[2], asked);
-  const auto found = std::find_if(
-      routes->primaries.begin(), routes->primaries.end(),
-      [&](const HostPort& one) { return one.host == address.host && one.port == address.port; });
-  const auto index = static_cast<int>(found - routes->primaries.begin());
-  if (found == routes->primaries.end()) {
-    routes->primaries.push_back(address);
+  auto shard = std::ranges::find(layout->shards, address, &backup::ShardLayout::primary);
+  if (shard == layout->shards.end()) {
+    shard = layout->shards.insert(shard, backup::ShardLayout{.primary = address});
     for (const node::ReplyValue& replica : absl::MakeSpan(range.elements).subspan(3)) {
-      if (replica.elements.size() >= 2) routes->replicas.push_back(AddressIn(replica, asked));
+      if (replica.elements.size() >= 2) shard->replicas.push_back(AddressIn(replica, asked));
     }
   }
-  std::fill(routes->owner.begin() + first, routes->owner.begin() + last + 1, index);
+  shard->slots |=
+      slots::SlotSet::Of(static_cast<slots::Slot>(first), static_cast<slots::Slot>(last));
   return true;
 }
 
 // `error` is the reply to CLUSTER SLOTS. Hosted servers refuse that command in their own words.
 bool IsStandalone(RespClient& client, const std::string& error) {
-  if (absl::StrContains(error, "cluster support disabled")) return true;
+  if (CauseOfReply(error) == Cause::kNoCluster) return true;
   if (!error.starts_with("ERR ")) return false;
   const absl::StatusOr<node::ReplyValue> info = client.Ask({"INFO", "cluster"});
   return info.ok() && !info->is_error() && !absl::StrContains(info->text, "cluster_enabled:1");
@@ -48,27 +48,68 @@ bool IsStandalone(RespClient& client, const std::string& error) {
 
 }  // namespace
 
-absl::StatusOr<Routes> ReadRoutes(RespClient& client, const HostPort& asked) {
+Layout LayoutOfOneServer(const HostPort& server) {
+  return {.shards = {{.slots = slots::SlotSet::All(), .primary = server}}};
+}
+
+absl::StatusOr<Layout> ReadClientLayout(const HostPort& asked, RespClient& client) {
   const absl::StatusOr<node::ReplyValue> ranges = client.Ask({"CLUSTER", "SLOTS"});
-  if (!ranges.ok()) return ranges.status();
-  Routes routes;
-  if (ranges->is_error() && IsStandalone(client, ranges->text)) {
-    routes.primaries = {asked};
-    routes.owner.fill(0);
-    return routes;
+  if (!ranges.ok()) return About(asked, ranges.status());
+  if (ranges->is_error()) {
+    if (IsStandalone(client, ranges->text)) return LayoutOfOneServer(asked);
+    return RefusalOf(ranges->text, ToText(asked) + " says: ");
   }
-  routes.clustered = true;
-  routes.owner.fill(Routes::kNobody);
+  Layout layout{.clustered = true};
   for (const node::ReplyValue& range : ranges->elements) {
-    if (!AddRange(range, asked, &routes)) {
+    if (!AddRange(range, asked, &layout)) {
       return absl::DataLossError(
           absl::StrCat(ToText(asked), " gives no slots that make sense: ", range.DebugString()));
     }
   }
-  if (!routes.primaries.empty()) return routes;
-  return absl::FailedPreconditionError(
-      absl::StrCat(ToText(asked), ranges->is_error() ? absl::StrCat(" says: ", ranges->text)
-                                                     : " knows nobody who has slots"));
+  if (!layout.shards.empty()) return layout;
+  return absl::FailedPreconditionError(ToText(asked) + " knows nobody who has slots");
+}
+
+absl::StatusOr<Layout> ReadBackupLayout(const HostPort& asked, RespClient& client) {
+  ASSIGN_OR_RETURN(Layout layout, AskForRecord<Layout>(asked, client, "LAYOUT"));
+  const auto complete = [&asked](HostPort& address) {
+    if (address.host.empty()) address.host = asked.host;
+    if (address.port == 0) address.port = asked.port;
+  };
+  for (backup::ShardLayout& shard : layout.shards) {
+    complete(shard.primary);
+    std::ranges::for_each(shard.replicas, complete);
+  }
+  return layout;
+}
+
+absl::StatusOr<Layout> LayoutFinder::Ask() {
+  const auto remember = [this](const HostPort& server) {
+    if (std::ranges::count(members_, server) == 0) members_.push_back(server);
+  };
+  absl::Status first;
+  for (const HostPort& member : std::vector(members_)) {
+    absl::StatusOr<RespClient> client = open_(member);
+    absl::StatusOr<Layout> layout = client.ok() ? read_(member, *client) : client.status();
+    first.Update(layout.status());
+    if (!layout.ok()) continue;
+    members_ = {member};
+    remember(seed_);
+    for (const auto& shard : layout->shards) remember(shard.primary);
+    for (const auto& shard : layout->shards) std::ranges::for_each(shard.replicas, remember);
+    return layout;
+  }
+  return first;
+}
+
+Routes::Routes(const Layout& layout) : clustered(layout.clustered) {
+  owner.fill(kNobody);
+  for (const backup::ShardLayout& shard : layout.shards) {
+    for (const auto& range : shard.slots.HashSlots().Ranges())
+      std::fill(owner.begin() + range.first, owner.begin() + range.last + 1, primaries.size());
+    primaries.push_back(shard.primary);
+    replicas.insert(replicas.end(), shard.replicas.begin(), shard.replicas.end());
+  }
 }
 
 std::optional<HostPort> ServerIn(const std::string& error, const HostPort& asked) {

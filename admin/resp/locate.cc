@@ -10,7 +10,6 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "admin/resp/cause.h"
 #include "admin/view/member_name.h"
@@ -139,19 +138,6 @@ bool IsSinglePort(RespClient& client) {
   return reply.ok() && (!reply->is_error() || CauseOf(*reply) == Cause::kNoPermission);
 }
 
-absl::StatusOr<NodeLocation> ParseMyself(const std::string& cluster_nodes) {
-  for (const std::string& line : std::vector<std::string>(absl::StrSplit(cluster_nodes, '\n'))) {
-    const std::vector<std::string> words = absl::StrSplit(line, ' ');
-    if (words.size() < 8 || !absl::StrContains(words[2], "myself")) continue;
-    NodeLocation location{.id = words[0]};
-    const std::string address = words[1].substr(0, words[1].find(','));  // ip:port@bus,hostname
-    const size_t at = address.rfind('@');
-    if (at != std::string::npos && ParsePort(address.substr(at + 1), &location.bus_port))
-      return location;
-  }
-  return absl::InvalidArgumentError("its CLUSTER NODES does not say where its bus is");
-}
-
 absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& login,
                                       absl::Duration timeout,
                                       std::unique_ptr<node::TlsSession> tls) {
@@ -178,10 +164,15 @@ absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& l
   return FromError(node, reply->text, login.advice);
 }
 
-absl::StatusOr<std::string> AskClusterNodes(const HostPort& node, RespClient& client) {
+absl::StatusOr<std::vector<ListedNode>> AskClusterNodes(const HostPort& node, RespClient& client) {
   auto nodes = client.Ask({"CLUSTER", "NODES"});
   if (!nodes.ok()) return About(node, nodes.status());
-  if (!nodes->is_error()) return std::move(nodes->text);
+  if (!nodes->is_error()) {
+    std::vector<ListedNode> listed = ParseClusterNodes(nodes->text, node.host);
+    if (!listed.empty() && listed[0].bus_port != 0) return listed;
+    return About(node,
+                 absl::FailedPreconditionError("its CLUSTER NODES does not say where its bus is"));
+  }
   absl::Status error = FromError(node, nodes->text);
   // A single port gives this command the same reply as a standalone node.
   return StandaloneNodeIn(error) && IsSinglePort(client) ? SinglePortError(node, client) : error;
@@ -193,17 +184,13 @@ absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& 
   if (!client.ok()) return client.status();
   const auto nodes = AskClusterNodes(node, *client);
   if (!nodes.ok()) return nodes.status();
-  auto location = ParseMyself(*nodes);
-  if (!location.ok()) {
-    return absl::FailedPreconditionError(
-        absl::StrCat(ToText(node), ": ", location.status().message()));
-  }
+  NodeLocation location{.id = nodes->front().id, .bus_port = nodes->front().bus_port};
   const std::optional<uint16_t> listening = UnannouncedBusPort(*client);
   const bool direct = listening.has_value() && IsUntranslated(node, *client);
-  location->own_bus_port = direct ? *listening : location->bus_port;
+  location.own_bus_port = direct ? *listening : location.bus_port;
   if (!want_secret) return location;
   const auto secret = client->Ask({"CONFIG", "GET", "cluster-secret"});
-  if (secret.ok() && secret->elements.size() == 2) location->secret = secret->elements[1].text;
+  if (secret.ok() && secret->elements.size() == 2) location.secret = secret->elements[1].text;
   return location;
 }
 

@@ -7,19 +7,17 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "admin/resp/cluster_nodes.h"
 #include "admin/resp/resp_client.h"
+#include "admin/view/address.h"
 #include "node/tls/tls.h"
 
 namespace slotmesh::admin {
 
-struct HostPort {
-  std::string host;
-  uint16_t port = 0;
-};
 // "host:port", "[v6]:port" or "port" (then 127.0.0.1). INVALID_ARGUMENT otherwise.
 absl::StatusOr<HostPort> ParseHostPort(const std::string& text);
 std::string ToText(const HostPort& address);
@@ -50,8 +48,8 @@ absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& l
                                       absl::Duration timeout,
                                       std::unique_ptr<node::TlsSession> tls);
 
-// Returns the text of CLUSTER NODES. Has the errors of Locate().
-absl::StatusOr<std::string> AskClusterNodes(const HostPort& node, RespClient& client);
+// Has the errors of Locate(). The node itself is the first of the result.
+absl::StatusOr<std::vector<ListedNode>> AskClusterNodes(const HostPort& node, RespClient& client);
 
 // What a node tells about itself on its client port.
 struct NodeLocation {
@@ -73,9 +71,6 @@ absl::Status StandaloneError(const HostPort& node);
 std::optional<HostPort> StandaloneNodeIn(const absl::Status& error);
 // REQUIRES: `client` leads to a slotmesh node.
 bool IsSinglePort(RespClient& client);
-
-// The id and bus port in the "myself" line of CLUSTER NODES. INVALID_ARGUMENT if there is none.
-absl::StatusOr<NodeLocation> ParseMyself(const std::string& cluster_nodes);
 
 }  // namespace slotmesh::admin
 

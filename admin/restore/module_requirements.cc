@@ -29,9 +29,9 @@ absl::Status CheckRequirement(const backup::RequiredModule& module,
   absl::Status met;
   for (const backup::ShardLayout& shard : destination.layout()->shards) {
     if (shard.slots.empty()) continue;
-    met.Update(CheckModuleOn(ToHostPort(shard.primary), module, destination));
-    for (const backup::NodeAddress& replica : shard.replicas)
-      met.Update(CheckModuleOn(ToHostPort(replica), module, destination));
+    met.Update(CheckModuleOn(shard.primary, module, destination));
+    for (const HostPort& replica : shard.replicas)
+      met.Update(CheckModuleOn(replica, module, destination));
   }
   return met;
 }

@@ -36,7 +36,7 @@ absl::Status CheckModuleTypes(const std::set<std::string>& types, const RestoreT
   if (types.empty() || !target.layout().has_value()) return absl::OkStatus();
   for (const backup::ShardLayout& shard : target.layout()->shards) {
     if (shard.slots.empty()) continue;
-    absl::Status checked = CheckTypesOn(ToHostPort(shard.primary), types, target);
+    absl::Status checked = CheckTypesOn(shard.primary, types, target);
     if (!checked.ok()) return checked;
   }
   return absl::OkStatus();
@@ -72,7 +72,7 @@ absl::StatusOr<std::vector<ModuleDelivery>> PlanModuleRecords(const SavedKeys& k
       return RefuseModuleRecords(
           saved + ". It differs between the shards, and the destination's shards have other slots");
     }
-    deliveries.push_back({ToHostPort(shard.primary), (*twin)->notes.module_records});
+    deliveries.push_back({shard.primary, (*twin)->notes.module_records});
   }
   return deliveries;
 }

@@ -36,7 +36,7 @@ absl::StatusOr<RespClient> RestoreTarget::OpenDatabase(const slots::DatabaseName
   const auto database = std::ranges::find(layout->databases, name, &slots::WholeDatabase::name);
   for (const backup::ShardLayout& shard : layout->shards) {
     if (database == layout->databases.end() || !shard.slots.Contains(database->slot)) continue;
-    const HostPort owner = ToHostPort(shard.primary);
+    const HostPort owner = shard.primary;
     absl::StatusOr<RespClient> client = env_.cluster.open(owner);
     if (!client.ok()) return client;
     const absl::Status selected =

@@ -14,6 +14,7 @@
 #include "absl/status/statusor.h"
 #include "admin/repository/records.h"
 #include "admin/resp/backup_calls.h"
+#include "admin/resp/layout.h"
 #include "admin/session/session.h"
 #include "admin/writer/writer.h"
 #include "slots/whole_slots.h"

@@ -103,8 +103,7 @@ absl::StatusOr<ConnectOptions> FindRoute(const HostPort& node, bool replies, Con
 
 std::optional<HostPort> SoleAddress(const std::string& name, const ConnectOptions& options) {
   const std::vector<std::string> names = SplitNodes(name.empty() ? options.node : name);
-  const std::optional<AddressParts> parts =
-      names.size() == 1 ? SplitAddress(names[0]) : std::nullopt;
+  const std::optional<HostPort> parts = names.size() == 1 ? SplitAddress(names[0]) : std::nullopt;
   // A port alone names a member of the cluster of --node.
   if (!parts || (!name.empty() && parts->host.empty() && options.node_given)) return std::nullopt;
   const auto address = ParseHostPort(names[0]);

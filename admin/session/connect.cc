@@ -207,7 +207,7 @@ absl::StatusOr<HostPort> ClientAddressOf(const wire::Node& node, const std::stri
 
 absl::StatusOr<HostPort> AddressOfNamed(const std::string& name, const ConnectOptions& options,
                                         const CliEnvironment& environment) {
-  const std::optional<AddressParts> parts = SplitAddress(name);
+  const std::optional<HostPort> parts = SplitAddress(name);
   if (!parts || (parts->port != 0 && (!parts->host.empty() || !options.node_given))) {
     return ParseHostPort(name);
   }

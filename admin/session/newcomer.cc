@@ -41,15 +41,6 @@ uint64_t WholeDatabaseKeys(const std::string& cluster_info) {
   return 0;
 }
 
-// The words behind the eighth of a line of CLUSTER NODES; those in brackets are slots on their way.
-slots::SlotSet SlotsIn(const std::vector<std::string>& words) {
-  std::vector<std::string> ranges;
-  for (size_t i = 8; i < words.size(); ++i) {
-    if (!words[i].empty() && words[i][0] != '[') ranges.push_back(words[i]);
-  }
-  return slots::SlotSet::Parse(absl::StrJoin(ranges, ",")).value_or(slots::SlotSet());
-}
-
 // Else a member with keys may be a replica, and what is there was joined before.
 bool IsAlone(const Newcomer& node) { return node.members.size() <= 1; }
 
@@ -80,15 +71,8 @@ absl::StatusOr<Newcomer> InspectNewcomer(const HostPort& address, const OpenConn
   if (!client.ok()) return client.status();
   const auto nodes = AskClusterNodes(address, *client);
   if (!nodes.ok()) return nodes.status();
-  Newcomer newcomer{.address = address};
-  for (const std::string& line : std::vector<std::string>(absl::StrSplit(*nodes, '\n'))) {
-    const std::vector<std::string> words = absl::StrSplit(line, ' ');
-    if (words.size() < 8) continue;
-    newcomer.members.push_back(words[0]);
-    if (!absl::StrContains(words[2], "myself")) continue;
-    newcomer.id = words[0];
-    newcomer.slots = SlotsIn(words);
-  }
+  Newcomer newcomer{.address = address, .id = nodes->front().id, .slots = nodes->front().slots};
+  for (const ListedNode& node : *nodes) newcomer.members.push_back(node.id);
   const auto keyspace = client->Ask({"INFO", "keyspace"});
   if (!keyspace.ok()) return keyspace.status();
   if (!keyspace->is_error()) newcomer.keys = SumOfKeys(keyspace->text);

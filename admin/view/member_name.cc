@@ -39,7 +39,7 @@ bool IsOnHost(const MemberNames& member, const std::string& host) {
   return ipv6.has_value() && ipv6 == ParseIpv6(member.ip);
 }
 
-bool IsAt(const MemberNames& member, const AddressParts& address) {
+bool IsAt(const MemberNames& member, const HostPort& address) {
   const bool has_port = address.port == member.port || address.port == member.tls_port;
   return (address.port == 0 || has_port) &&
          (address.host.empty() || IsOnHost(member, address.host));
@@ -68,10 +68,10 @@ absl::Status Ambiguous(const std::vector<MemberNames>& members, const std::vecto
 
 }  // namespace
 
-std::optional<AddressParts> SplitAddress(const std::string& text) {
-  if (const auto port = ParsePort(text)) return AddressParts{.port = *port};
-  if (ParseIpv6(text)) return AddressParts{.host = text};
-  AddressParts parts{.host = text};
+std::optional<HostPort> SplitAddress(const std::string& text) {
+  if (const auto port = ParsePort(text)) return HostPort{.port = *port};
+  if (ParseIpv6(text)) return HostPort{.host = text};
+  HostPort parts{.host = text};
   if (const size_t colon = text.rfind(':'); colon != std::string::npos && text.back() != ']') {
     const auto port = ParsePort(text.substr(colon + 1));
     if (!port) return std::nullopt;
@@ -87,7 +87,7 @@ std::optional<AddressParts> SplitAddress(const std::string& text) {
 
 absl::StatusOr<size_t> FindNamed(const std::vector<MemberNames>& members, const std::string& name,
                                  const ResolveHost& resolve) {
-  const std::optional<AddressParts> address = SplitAddress(name);
+  const std::optional<HostPort> address = SplitAddress(name);
   std::vector<size_t> found = Matching(members, [&](const MemberNames& member) {
     return !name.empty() && (member.id == name || member.shard == name);
   });

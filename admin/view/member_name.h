@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "admin/view/address.h"
 
 namespace slotmesh::admin {
 
@@ -28,12 +29,9 @@ struct MemberNames {
   uint16_t tls_port = 0;
 };
 
-struct AddressParts {
-  std::string host;   // Without brackets. Empty if the text is a port alone.
-  uint16_t port = 0;  // 0 if the text is a host alone.
-};
-// Returns nothing if `text` is neither a host, nor a port, nor both.
-std::optional<AddressParts> SplitAddress(const std::string& text);
+// Returns nothing if `text` is neither a host, nor a port, nor both. A missing host is empty, and a
+// missing port is 0.
+std::optional<HostPort> SplitAddress(const std::string& text);
 
 // Returns the IP addresses of a host name, or none if the name is unknown.
 using ResolveHost = std::function<std::vector<std::string>(const std::string& host)>;

@@ -6,6 +6,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "admin/resp/cause.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 
@@ -21,29 +22,10 @@ constexpr uint64_t kLowestBulkLimit = 1 << 20;  // Of proto-max-bulk-len.
 
 absl::Status ClusterWriter::Find() {
   owners_.clear();
-  if (env_.one_server) {
-    routes_ = Routes{.primaries = {env_.member}, .owner = {}};
-    return absl::OkStatus();
-  }
-  std::vector<HostPort> members = {responder_};
-  if (ToText(responder_) != ToText(env_.member)) members.push_back(env_.member);
-  if (routes_) {
-    members.insert(members.end(), routes_->primaries.begin(), routes_->primaries.end());
-    members.insert(members.end(), routes_->replicas.begin(), routes_->replicas.end());
-  }
-  absl::Status last;
-  for (const HostPort& member : members) {
-    absl::StatusOr<RespClient> client = env_.open(member);
-    last = client.status();
-    if (!client.ok()) continue;
-    absl::StatusOr<Routes> routes = ReadRoutes(*client, member);
-    last = routes.status();
-    if (!routes.ok()) continue;
-    routes_ = *std::move(routes);
-    responder_ = member;
-    return absl::OkStatus();
-  }
-  return last;
+  ASSIGN_OR_RETURN(const Layout layout,
+                   env_.one_server ? LayoutOfOneServer(env_.member) : finder_.Ask());
+  routes_.emplace(layout);
+  return absl::OkStatus();
 }
 
 absl::Status ClusterWriter::Connect(int owner) {
@@ -66,8 +48,7 @@ slots::Slot ClusterWriter::SlotOf(const KeyState& state) const {
 int ClusterWriter::ServerOf(const PendingKey& key) {
   if (!key.importer.has_value()) return routes_->owner[key.slot];
   std::vector<HostPort>& servers = routes_->primaries;
-  auto found = std::ranges::find(servers, ToText(*key.importer),
-                                 [](const HostPort& server) { return ToText(server); });
+  auto found = std::ranges::find(servers, *key.importer);
   if (found == servers.end()) found = servers.insert(found, *key.importer);
   return static_cast<int>(found - servers.begin());
 }

@@ -128,12 +128,12 @@ bool MemberBackups::AllShardsAreCurrent() const {
 backup::Layout MemberBackups::LayoutFor(const Client& client) const {
   const auto address_of = [&](const slots::NodeId& id) {
     const slots::NodeInfo* const node = state_.map().FindNode(id);
-    if (node == nullptr || id == state_.self_id()) return backup::NodeAddress();
+    if (node == nullptr || id == state_.self_id()) return admin::HostPort();
     const auto type =
         static_cast<slots::EndpointType>(engine_.config.cluster_preferred_endpoint_type);
     const std::string_view host = slots::RedirectHost(*node, type, FamilyOf(client));
-    return backup::NodeAddress{std::string(host == "?" ? node->ip : host),
-                               slots::RedirectPort(*node, client.tls)};
+    return admin::HostPort{std::string(host == "?" ? node->ip : host),
+                           slots::RedirectPort(*node, client.tls)};
   };
   const ledger::View& view = *state_.picture().decided;
   backup::Layout layout{.clustered = true, .databases = view.databases};
