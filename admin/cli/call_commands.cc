@@ -14,7 +14,6 @@
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/session/connect.h"
-#include "node/threads/in_parallel.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -34,9 +33,8 @@ absl::Status FromErrorReply(const std::string& error) {
 }
 
 // An error reply becomes an error.
-absl::StatusOr<node::ReplyValue> AskNode(const OpenConnection& open, const HostPort& address,
+absl::StatusOr<node::ReplyValue> AskNode(absl::StatusOr<RespClient> client, const HostPort& address,
                                          const std::vector<std::string>& words) {
-  auto client = open(address);
   if (!client.ok()) return client.status();
   auto reply = client->Ask(words);
   // A node that obeys SHUTDOWN closes the connection without a reply.
@@ -57,45 +55,30 @@ int CallOne(const Invocation& cli, const CallArguments& args) {
   if (!address.ok()) return cli.Fail(address.status());
   const auto open = ClientPorts(cli.connect);
   if (!open.ok()) return cli.Fail(open.status());
-  const auto reply = AskNode(*open, *address, args.words);
+  const auto reply = AskNode((*open)(*address), *address, args.words);
   if (!reply.ok()) return cli.Fail(reply.status());
   cli.environment.out(cli.json ? ReplyJson(ToText(*address), *reply)
                                : ReplyText(*reply, cli.environment.out_terminal));
   return kExitOk;
 }
 
-std::vector<const wire::Node*> ChooseMembers(const wire::ClusterStatus& status,
-                                             const CallArguments& args) {
-  std::vector<const wire::Node*> members;
-  for (const wire::Node& node : status.nodes()) {
-    if (args.all || (args.primaries && IsPrimary(node)) || (args.replicas && IsReplica(node)))
-      members.push_back(&node);
-  }
-  std::ranges::sort(members, {}, [](const wire::Node* node) {
-    return std::pair(node->host(), ClientPort(*node));
-  });
-  return members;
-}
-
-// Asks several members at a time, so that silent ones share their timeouts.
 int CallMany(const Invocation& cli, const CallArguments& args) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
-  const auto open = ClientPorts(cli.connect);
-  if (!open.ok()) return cli.Fail(open.status());
-  const std::vector<const wire::Node*> members = ChooseMembers(*status, args);
-  if (members.empty())
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const auto chosen = [&args](const wire::Node& node) {
+    return args.all || (args.primaries && IsPrimary(node)) || (args.replicas && IsReplica(node));
+  };
+  std::vector<NodeReply> replies(cluster->Members(chosen).size());
+  if (replies.empty())
     return cli.Fail(absl::FailedPreconditionError("the cluster has no such member"));
   // No member is named, so the first argument is the command's name.
   std::vector<std::string> words = {args.member};
   words.insert(words.end(), args.words.begin(), args.words.end());
-  std::vector<NodeReply> replies(members.size());
-  node::InParallel(members.size(), [&](size_t i) {
-    const auto address = ClientAddressOf(*members[i], AddressText(*members[i]), cli.connect);
-    replies[i] = address.ok() ? NodeReply{ToText(*address), AskNode(*open, *address, words)}
-                              : NodeReply{AddressText(*members[i]), address.status()};
+  cluster->ForEachMember(chosen, [&](const wire::Node& node, size_t i) {
+    const auto address = ClientAddressOf(node, AddressText(node), cli.connect);
+    replies[i] = address.ok() ? NodeReply{ToText(*address),
+                                          AskNode(cluster->OpenPort(node), *address, words)}
+                              : NodeReply{AddressText(node), address.status()};
   });
   cli.environment.out(cli.json ? RepliesJson(replies)
                                : RepliesText(replies, cli.environment.out_terminal));

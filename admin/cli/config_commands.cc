@@ -9,9 +9,9 @@
 #include "admin/cli/commands.h"
 #include "admin/cli/config_change.h"
 #include "admin/cli/config_report.h"
-#include "admin/cli/members.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
+#include "admin/session/cluster_client.h"
 #include "node/config/directives.h"
 #include "node/resp/glob.h"
 #include "slots/base/plain_text.h"
@@ -133,23 +133,17 @@ Subcommand ResetConfigCommand() {
 }
 
 int DiffConfig(const Invocation& cli) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
-  const ConfigDiff diff = CompareConfigs(
-      Members(*session->auth)
-          .AskAll<wire::ConfigReply>(*status, wire::ConfigRequest(), /*online_only=*/false));
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const ConfigDiff diff =
+      CompareConfigs(cluster->CallEach<wire::ConfigReply>(wire::ConfigRequest(), AnyMember));
   cli.environment.out(cli.json ? ConfigDiffJson(diff) : ConfigDiffText(diff));
   return diff.empty() ? kExitOk : kExitFailed;
 }
 
-absl::Status CheckAllKeepAPassword(const Session& session) {
-  const auto status = session.client->Status();
-  if (!status.ok()) return status.status();
+absl::Status CheckAllKeepAPassword(const ClusterClient& cluster) {
   std::vector<std::string> opened;
-  for (const auto& [node, reply] :
-       Members(*session.auth).AskAll<wire::ConfigReply>(*status, wire::ConfigRequest())) {
+  for (const auto& [node, reply] : cluster.CallEach<wire::ConfigReply>(wire::ConfigRequest())) {
     if (reply.ok() && reply->has_only_shared_password()) opened.push_back(AddressText(*node));
   }
   if (opened.empty()) return absl::OkStatus();
@@ -174,10 +168,10 @@ int ClearConfig(const Invocation& cli, const ClearConfigArguments& args) {
   }
   EditRequest change{.done = "The shared users and settings are removed"};
   change.Add(ConfigEdit::CLEAR, "");
-  const auto session = cli.Connect();
-  const absl::Status safe = session.ok() ? CheckAllKeepAPassword(*session) : session.status();
+  const auto cluster = cli.OpenCluster();
+  const absl::Status safe = cluster.ok() ? CheckAllKeepAPassword(*cluster) : cluster.status();
   if (!safe.ok()) return cli.Fail(safe);
-  return ShowOutcome(cli, change, session->client->Call<wire::ChangeConfigReply>(change.request));
+  return ShowOutcome(cli, change, cluster->entry().Call<wire::ChangeConfigReply>(change.request));
 }
 
 Subcommand ClearConfigCommand() {

@@ -77,7 +77,7 @@ std::string SettingsJson(const ShownSettings& settings) {
   return Dump({{"settings", std::move(rows)}});
 }
 
-ConfigDiff CompareConfigs(const std::vector<Members::Answer<wire::ConfigReply>>& members) {
+ConfigDiff CompareConfigs(const std::vector<MemberReply<wire::ConfigReply>>& members) {
   ConfigDiff diff{.members = members.size()};
   std::map<std::string, SettingHolders> settings;
   for (const auto& [node, reply] : members) {

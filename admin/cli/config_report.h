@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "admin/cli/members.h"
 #include "admin/rpc/admin.pb.h"
+#include "admin/session/cluster_client.h"
 
 namespace slotmesh::admin {
 
@@ -35,7 +35,7 @@ struct ConfigDiff {
 
 // Compares the settings that the cluster can set. A member that lacks a module's setting counts as
 // different only if the cluster has set it.
-ConfigDiff CompareConfigs(const std::vector<Members::Answer<wire::ConfigReply>>& members);
+ConfigDiff CompareConfigs(const std::vector<MemberReply<wire::ConfigReply>>& members);
 std::string ConfigDiffText(const ConfigDiff& diff);
 std::string ConfigDiffJson(const ConfigDiff& diff);
 

@@ -7,14 +7,14 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/members.h"
 #include "admin/cli/render.h"
 #include "admin/session/choose.h"
+#include "admin/session/cluster_client.h"
 
 namespace slotmesh::admin {
 namespace {
 
-using MemberLibraries = Members::Answer<wire::LibrariesReply>;
+using MemberLibraries = MemberReply<wire::LibrariesReply>;
 
 // A library's text is at most 1 MiB; a file beyond this is not read to its end.
 constexpr size_t kFileBytesMax = size_t{2} << 20;
@@ -167,12 +167,10 @@ Subcommand DeleteLibraryCommand() {
 
 // Returns kExitFailed if a member does not answer, or has other libraries than the cluster.
 int DiffLibraries(const Invocation& cli) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
-  const LibraryDiff diff = DiffOf(
-      Members(*session->auth).AskAll<wire::LibrariesReply>(*status, wire::LibrariesRequest()));
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const LibraryDiff diff =
+      DiffOf(cluster->CallEach<wire::LibrariesReply>(wire::LibrariesRequest()));
   cli.environment.out(cli.json ? DiffJson(diff) : DiffText(diff));
   return diff.drift.empty() ? kExitOk : kExitFailed;
 }

@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "admin/rpc/client.h"
+#include "admin/session/cluster_client.h"
 #include "admin/session/connect.h"
 #include "admin/session/environment.h"
 #include "admin/session/session.h"
@@ -33,6 +34,10 @@ struct Invocation {
 
   // Connects to the first member of --node that answers.
   absl::StatusOr<Session> Connect() const { return admin::Connect(connect, environment); }
+  // The same, for a subcommand that needs the member list or other members.
+  absl::StatusOr<ClusterClient> OpenCluster() const {
+    return ClusterClient::Open(Connect(), connect, environment);
+  }
   // Finds the member `name` in `status`. If no member has the address `name`, asks the node at that
   // address for its id: it may listen on several addresses, or behind a port forwarding.
   absl::StatusOr<const wire::Node*> FindMember(const wire::ClusterStatus& status,

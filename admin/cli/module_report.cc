@@ -38,11 +38,11 @@ void CompareVersions(const std::string& module, const std::map<int64_t, NodeName
 
 }  // namespace
 
-ModuleReport ReportOf(const std::vector<Members::MemberModules>& members) {
+ModuleReport ReportOf(const std::vector<MemberReply<wire::ModulesReply>>& members) {
   ModuleReport report;
   std::map<std::string, std::map<int64_t, NodeNames>> modules;
   NodeNames answering;
-  for (const Members::MemberModules& member : members) {
+  for (const MemberReply<wire::ModulesReply>& member : members) {
     const std::string node = AddressText(*member.node);
     if (!member.reply.ok()) {
       report.warnings.push_back(absl::StrCat(

@@ -4,12 +4,12 @@
 
 #include <vector>
 
-#include "admin/cli/members.h"
 #include "admin/cli/render.h"
+#include "admin/session/cluster_client.h"
 
 namespace slotmesh::admin {
 
-ModuleReport ReportOf(const std::vector<Members::MemberModules>& members);
+ModuleReport ReportOf(const std::vector<MemberReply<wire::ModulesReply>>& members);
 
 }  // namespace slotmesh::admin
 

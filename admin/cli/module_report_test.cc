@@ -10,7 +10,7 @@ namespace {
 
 struct Given {
   std::vector<wire::Node> nodes;
-  std::vector<Members::MemberModules> members;
+  std::vector<MemberReply<wire::ModulesReply>> members;
 };
 
 // Nodes on ports 1, 2, ...; each with its modules as name and version.

@@ -9,18 +9,19 @@
 #include "absl/strings/str_join.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/config_change.h"
-#include "admin/cli/members.h"
 #include "admin/cli/module_report.h"
 #include "admin/cli/render.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
+#include "admin/session/cluster_client.h"
 
 namespace slotmesh::admin {
 namespace {
 
 // The members that hold data and have answered without that module, or with an older version.
-std::vector<std::string> MembersWithout(const wire::RequiredModule& required,
-                                        const std::vector<Members::MemberModules>& members) {
+std::vector<std::string> MembersWithout(
+    const wire::RequiredModule& required,
+    const std::vector<MemberReply<wire::ModulesReply>>& members) {
   const auto fits = [&required](const wire::Module& module) {
     return module.name() == required.name() &&
            std::max<int64_t>(module.version(), 0) >= required.min_version();
@@ -37,15 +38,12 @@ std::vector<std::string> MembersWithout(const wire::RequiredModule& required,
 }
 
 int ListModules(const Invocation& cli) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
-  const auto members =
-      Members(*session->auth).AskAll<wire::ModulesReply>(*status, wire::ModulesRequest());
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const auto members = cluster->CallEach<wire::ModulesReply>(wire::ModulesRequest());
   ModuleReport report = ReportOf(members);
   // A member of an older version does not know the request, and its cluster requires nothing.
-  const auto config = session->client->Call<wire::ConfigReply>(wire::ConfigRequest());
+  const auto config = cluster->entry().Call<wire::ConfigReply>(wire::ConfigRequest());
   if (config.ok())
     report.required.assign(config->required_modules().begin(), config->required_modules().end());
   for (const wire::RequiredModule& module : report.required) {
@@ -65,15 +63,12 @@ struct RequireArguments {
 };
 
 int RequireModule(const Invocation& cli, const RequireArguments& args) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
   wire::RequireModuleRequest request;
   request.mutable_module()->set_name(args.name);
   request.mutable_module()->set_min_version(static_cast<uint32_t>(args.min_version));
-  const auto members =
-      Members(*session->auth).AskAll<wire::ModulesReply>(*status, wire::ModulesRequest());
+  const auto members = cluster->CallEach<wire::ModulesReply>(wire::ModulesRequest());
   const std::vector<std::string> lacking = MembersWithout(request.module(), members);
   const auto holds_data = [](const auto& member) {
     return RoleOf(*member.node) != NodeRole::kArbiter && member.reply.ok();
@@ -83,7 +78,7 @@ int RequireModule(const Invocation& cli, const RequireArguments& args) {
         "no member has a module '", args.name, "'", args.min_version == 0 ? "" : " of that version",
         ", so no replica could take over. slotmesh modules lists names and versions")));
   }
-  const absl::Status done = session->client->Call<wire::RequireModuleReply>(request).status();
+  const absl::Status done = cluster->entry().Call<wire::RequireModuleReply>(request).status();
   if (!done.ok()) return cli.Fail(ExplainOlderMember(done));
   if (cli.json) {
     cli.environment.out(FieldsJson({{"required", args.name}, {"missing_on", lacking}}));

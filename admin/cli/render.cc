@@ -34,16 +34,6 @@ std::string Shortened(const std::string& text, size_t size = kShownSlots) {
   return text.substr(0, text.find_last_of(", ", size - 4) + 1).append("...");
 }
 
-// By address, as people look for them; the wire's order is by id.
-std::vector<const wire::Node*> Sorted(const wire::ClusterStatus& status) {
-  std::vector<const wire::Node*> nodes;
-  for (const wire::Node& node : status.nodes()) nodes.push_back(&node);
-  std::stable_sort(nodes.begin(), nodes.end(), [](const wire::Node* a, const wire::Node* b) {
-    return std::make_pair(a->host(), ClientPort(*a)) < std::make_pair(b->host(), ClientPort(*b));
-  });
-  return nodes;
-}
-
 std::string HealthSummary(const wire::ClusterStatus& status) {
   std::map<std::string, int> counts;
   for (const wire::Node& node : status.nodes()) ++counts[node.health()];
@@ -202,7 +192,7 @@ std::string StatusText(const wire::ClusterStatus& status, size_t width) {
   int voters = 0;
   MemberTable table(status,
                     {"NODE", "ROLE", "HEALTH", ">SLOTS", ">KEYS", ">MEMORY", ">CLIENTS", ">OPS/S"});
-  for (const wire::Node* const node : Sorted(status)) {
+  for (const wire::Node* const node : SortedByAddress(status)) {
     voters += node->voter() ? 1 : 0;
     const auto known = [&](const std::string& text) { return HasNumbers(*node) ? text : "-"; };
     // The last report of a member that is down says nothing about its clients now.
@@ -242,7 +232,7 @@ std::string NodesText(const wire::ClusterStatus& status, size_t width) {
   const size_t id_digits = width == 0 || width >= kFullIdWidth ? std::string::npos : 8;
   MemberTable table(status, {"ID", "ADDRESS", "ROLE", "HEALTH", "VOTER", ">EPOCH", ">HEARD", "BUS",
                              "HTTP", "VERSION", "SLOTS~"});
-  for (const wire::Node* const node : Sorted(status)) {
+  for (const wire::Node* const node : SortedByAddress(status)) {
     table.Add(*node, {node->id().substr(0, id_digits),
                       AddressText(*node) + (node->myself() ? "*" : ""), node->role(),
                       node->health(), node->voter() ? "yes" : "no", absl::StrCat(node->epoch()),
@@ -339,7 +329,7 @@ std::string BalanceText(const wire::Progress& balance, const wire::ClusterStatus
   };
   Table table({"SHARD~", by_cpu ? ">CPU" : ">MEMORY", ">OF SHARE", ">AFTER", ">OF SHARE", ">SLOTS",
                ">AFTER"});
-  for (const wire::Node* const node : Sorted(status)) {
+  for (const wire::Node* const node : SortedByAddress(status)) {
     const auto shard = std::ranges::find_if(
         balance.balances(), [&](const auto& one) { return one.node() == node->id(); });
     if (shard == balance.balances().end()) continue;

@@ -8,7 +8,7 @@
 #include "admin/cli/commands.h"
 #include "admin/cli/config_change.h"
 #include "admin/cli/config_report.h"
-#include "admin/cli/members.h"
+#include "admin/session/cluster_client.h"
 #include "node/cluster/link/shared_config.h"
 #include "slots/base/text_file.h"
 
@@ -69,11 +69,8 @@ int ListUsers(const Invocation& cli) {
   return kExitOk;
 }
 
-bool AnyMemberHasOwnUser(const Session& session, const std::string& name) {
-  const auto status = session.client->Status();
-  if (!status.ok()) return false;
-  const auto members =
-      Members(*session.auth).AskAll<wire::SettingsReply>(*status, wire::SettingsRequest());
+bool AnyMemberHasOwnUser(const ClusterClient& cluster, const std::string& name) {
+  const auto members = cluster.CallEach<wire::SettingsReply>(wire::SettingsRequest());
   return std::ranges::any_of(members, [&name](const auto& member) {
     return member.reply.ok() &&
            std::ranges::count(member.reply->users(), name, &wire::SettingsReply::User::name) > 0;
@@ -83,12 +80,12 @@ bool AnyMemberHasOwnUser(const Session& session, const std::string& name) {
 int DeleteUser(const Invocation& cli, const UserArguments& args) {
   EditRequest change{.done = absl::StrCat("The user '", args.name, "' is deleted")};
   ConfigEdit& edit = change.Add(ConfigEdit::DELETE_USER, args.name);
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  auto reply = session->client->Call<wire::ChangeConfigReply>(change.request);
-  if (absl::IsNotFound(reply.status()) && AnyMemberHasOwnUser(*session, args.name)) {
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  auto reply = cluster->entry().Call<wire::ChangeConfigReply>(change.request);
+  if (absl::IsNotFound(reply.status()) && AnyMemberHasOwnUser(*cluster, args.name)) {
     edit.set_lenient(true);
-    reply = session->client->Call<wire::ChangeConfigReply>(change.request);
+    reply = cluster->entry().Call<wire::ChangeConfigReply>(change.request);
   }
   return ShowOutcome(cli, change, reply);
 }

@@ -40,6 +40,20 @@ const wire::Node* FindById(const wire::ClusterStatus& status, const std::string&
   return nullptr;
 }
 
+const wire::Node* SelfOf(const wire::ClusterStatus& status) {
+  const auto self = std::ranges::find_if(status.nodes(), &wire::Node::myself);
+  return self == status.nodes().end() ? nullptr : &*self;
+}
+
+std::vector<const wire::Node*> SortedByAddress(const wire::ClusterStatus& status) {
+  std::vector<const wire::Node*> nodes;
+  for (const wire::Node& node : status.nodes()) nodes.push_back(&node);
+  std::stable_sort(nodes.begin(), nodes.end(), [](const wire::Node* a, const wire::Node* b) {
+    return std::make_pair(a->host(), ClientPort(*a)) < std::make_pair(b->host(), ClientPort(*b));
+  });
+  return nodes;
+}
+
 const wire::Node* PrimaryOf(const wire::ClusterStatus& status, const std::string& shard) {
   for (const wire::Node& node : status.nodes()) {
     if (node.shard() == shard && IsPrimary(node)) return &node;

@@ -29,6 +29,9 @@ absl::StatusOr<const wire::Node*> FindMember(const wire::ClusterStatus& status,
                                              const ResolveHost& resolve = nullptr);
 // Null if there is none.
 const wire::Node* FindById(const wire::ClusterStatus& status, const std::string& id);
+// The member that has sent `status`. Null if it does not list itself.
+const wire::Node* SelfOf(const wire::ClusterStatus& status);
+std::vector<const wire::Node*> SortedByAddress(const wire::ClusterStatus& status);
 // Null if there is none.
 const wire::Node* PrimaryOf(const wire::ClusterStatus& status, const std::string& shard);
 // The id of a replica's primary. Empty for other roles, and if the shard has no primary.

@@ -51,8 +51,7 @@ std::string ProbeKey(slots::Slot slot) {
   return absl::StrCat("slotmesh-check:{", slots::SlotTag(slot), "}");
 }
 
-ProbeResult ProbeClientPort(const OpenConnection& open, const ProbeTarget& target) {
-  absl::StatusOr<RespClient> client = open(target.address);
+ProbeResult ProbeClientPort(absl::StatusOr<RespClient> client, const ProbeTarget& target) {
   if (!client.ok()) {
     return {.kind = KindOfFailure(client.status()),
             .request = "a connection",

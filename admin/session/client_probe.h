@@ -16,7 +16,6 @@
 namespace slotmesh::admin {
 
 struct ProbeTarget {
-  HostPort address;
   std::optional<slots::Slot> slot;  // A hash slot of its shard. Absent: the probe uses no key.
   bool primary = false;
 };
@@ -38,7 +37,8 @@ struct ProbeResult {
   std::optional<std::string> id = {};
 };
 
-ProbeResult ProbeClientPort(const OpenConnection& open, const ProbeTarget& target);
+// `client` is a new connection to the member, or the failure to make one.
+ProbeResult ProbeClientPort(absl::StatusOr<RespClient> client, const ProbeTarget& target);
 
 // A key in that slot which no application is likely to use. REQUIRES: a hash slot.
 std::string ProbeKey(slots::Slot slot);

@@ -76,7 +76,7 @@ absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& op
   if (!auth.ok()) return auth.status();
   auto client = MakeAdminClient(bus, auth->get(), options.timeout());
   if (!client.ok()) return client.status();
-  return Session{node, *std::move(auth), *std::move(client)};
+  return Session{node, bus, *std::move(auth), *std::move(client)};
 }
 
 ConnectOptions ForNewcomer(ConnectOptions options) {
@@ -97,7 +97,7 @@ void WarnIfOpen(const std::string& node, const ConnectOptions& options,
       "members.\n"));
 }
 
-absl::Status CheckCanReplicate(const Session& cluster, const std::string& node,
+absl::Status CheckCanReplicate(AdminClient& cluster, const std::string& node,
                                const wire::Node& primary, const ConnectOptions& options) {
   const auto address = ParseHostPort(node);
   const auto open = ClientPorts(ForNewcomer(options));
@@ -111,7 +111,7 @@ absl::Status CheckCanReplicate(const Session& cluster, const std::string& node,
   if (!setting.ok() || setting->elements.size() != 2 || !setting->elements[1].text.empty()) {
     return absl::OkStatus();
   }
-  const auto shared = cluster.client->Call<wire::ConfigReply>(wire::ConfigRequest());
+  const auto shared = cluster.Call<wire::ConfigReply>(wire::ConfigRequest());
   const auto gives_password = [](const wire::ConfigReply::Setting& one) {
     return one.shared() && one.alias() == "masterauth";
   };

@@ -37,6 +37,7 @@ struct ConnectOptions {
 
 struct Session {
   HostPort node;
+  std::string bus;  // As the user reaches it.
   std::unique_ptr<bus::Authenticator> auth;
   std::unique_ptr<AdminClient> client;  // Uses auth.
 };
@@ -63,7 +64,7 @@ void WarnIfOpen(const std::string& node, const ConnectOptions& options,
 
 // FAILED_PRECONDITION if `primary` needs a password and the newcomer `node` has no masterauth, nor
 // gets one from `cluster`. Its first copy would never finish. OK if a fact cannot be established.
-absl::Status CheckCanReplicate(const Session& cluster, const std::string& node,
+absl::Status CheckCanReplicate(AdminClient& cluster, const std::string& node,
                                const wire::Node& primary, const ConnectOptions& options);
 
 // Checks that `node` is empty or already a member of `cluster`. With `accept_data_loss`, removes

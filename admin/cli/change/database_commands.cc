@@ -9,10 +9,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/members.h"
 #include "admin/cli/render.h"
 #include "admin/rpc/wire_names.h"
 #include "admin/session/choose.h"
+#include "admin/session/cluster_client.h"
 #include "admin/view/ownership_text.h"
 #include "node/resp/numbers.h"
 #include "slots/base/strings.h"
@@ -76,17 +76,14 @@ absl::Status ReadLimit(const DatabaseArguments& args, Request* request) {
   return absl::OkStatus();
 }
 
-// All databases of `status` by user and number, with the sizes that their primaries report.
-std::vector<DatabaseRow> MeasureDatabases(const Session& session,
-                                          const wire::ClusterStatus& status) {
-  wire::ClusterStatus owners;
-  for (const wire::Node& node : status.nodes()) {
-    if (node.database_count() > 0) *owners.add_nodes() = node;
-  }
-  const auto answers =
-      Members(*session.auth).AskAll<wire::SizesReply>(owners, wire::SizesRequest());
+// All databases by user and number, with the sizes that their primaries report.
+std::vector<DatabaseRow> MeasureDatabases(const ClusterClient& cluster) {
+  const auto asked = [](const wire::Node& node) {
+    return node.database_count() > 0 && IsOnline(node);
+  };
+  const auto answers = cluster.CallEach<wire::SizesReply>(wire::SizesRequest(), asked);
   std::vector<DatabaseRow> rows;
-  for (const wire::Database& database : status.databases()) {
+  for (const wire::Database& database : cluster.status().databases()) {
     DatabaseRow& row = rows.emplace_back(DatabaseRow{.database = database});
     for (const auto& answer : answers) {
       if (answer.node->id() != database.node() || !answer.reply.ok()) continue;
@@ -146,19 +143,18 @@ int CreateDatabase(const Invocation& cli, const DatabaseArguments& args) {
   wire::CreateDatabaseRequest request;
   *request.mutable_name() = ToWire(args.name());
   if (auto read = ReadLimit(args, &request); !read.ok()) return cli.Fail(read);
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const wire::ClusterStatus& status = cluster->status();
   request.set_on(args.member);
   if (!args.member.empty()) {
-    if (auto named = cli.ToId(*status, request.mutable_on()); !named.ok()) return cli.Fail(named);
+    if (auto named = cli.ToId(status, request.mutable_on()); !named.ok()) return cli.Fail(named);
   }
-  const auto reply = session->client->Call<wire::CreateDatabaseReply>(request);
+  const auto reply = cluster->entry().Call<wire::CreateDatabaseReply>(request);
   if (!reply.ok()) return cli.Fail(reply.status());
   if (auto done = CheckIsolated(args, reply->database()); !done.ok()) return cli.Fail(done);
-  ShowDatabase(cli, reply->database(), *status);
-  ExplainUser(cli, *reply, *status);
+  ShowDatabase(cli, reply->database(), status);
+  ExplainUser(cli, *reply, status);
   return kExitOk;
 }
 
@@ -177,27 +173,25 @@ Subcommand CreateDatabaseCommand() {
 }
 
 int ShowDatabases(const Invocation& cli) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
-  if (status->remembered()) return cli.Fail(DatabasesUnknown());
-  const std::vector<DatabaseRow> rows = MeasureDatabases(*session, *status);
-  cli.environment.out(cli.json ? DatabasesJson(rows, *status) : DatabasesText(rows, *status));
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const wire::ClusterStatus& status = cluster->status();
+  if (status.remembered()) return cli.Fail(DatabasesUnknown());
+  const std::vector<DatabaseRow> rows = MeasureDatabases(*cluster);
+  cli.environment.out(cli.json ? DatabasesJson(rows, status) : DatabasesText(rows, status));
   return kExitOk;
 }
 
 int MoveDatabase(const Invocation& cli, const DatabaseArguments& args) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
   wire::MoveDatabaseRequest request;
   *request.mutable_name() = ToWire(args.name());
   request.set_to(args.member);
-  if (auto named = cli.ToId(*status, request.mutable_to()); !named.ok()) return cli.Fail(named);
+  if (auto named = cli.ToId(cluster->status(), request.mutable_to()); !named.ok())
+    return cli.Fail(named);
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return session->client->Change(request, on_progress);
+    return cluster->entry().Change(request, on_progress);
   });
 }
 
@@ -223,14 +217,12 @@ int LimitDatabase(const Invocation& cli, const DatabaseArguments& args) {
   wire::LimitDatabaseRequest request;
   *request.mutable_name() = ToWire(args.name());
   if (auto read = ReadLimit(args, &request); !read.ok()) return cli.Fail(read);
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
-  const auto reply = session->client->Call<wire::LimitDatabaseReply>(request);
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const auto reply = cluster->entry().Call<wire::LimitDatabaseReply>(request);
   if (!reply.ok()) return cli.Fail(reply.status());
   if (auto done = CheckIsolated(args, reply->database()); !done.ok()) return cli.Fail(done);
-  return ShowDatabase(cli, reply->database(), *status);
+  return ShowDatabase(cli, reply->database(), cluster->status());
 }
 
 Subcommand LimitDatabaseCommand() {
@@ -244,12 +236,10 @@ Subcommand LimitDatabaseCommand() {
 }
 
 // Returns OK if the user agrees to lose the database's keys.
-absl::Status ConfirmDeletion(const Invocation& cli, const Session& session,
+absl::Status ConfirmDeletion(const Invocation& cli, const ClusterClient& cluster,
                              const slots::DatabaseName& name) {
-  const auto status = session.client->Status();
-  if (!status.ok()) return status.status();
-  if (status->remembered()) return DatabasesUnknown();
-  for (const DatabaseRow& row : MeasureDatabases(session, *status)) {
+  if (cluster.status().remembered()) return DatabasesUnknown();
+  for (const DatabaseRow& row : MeasureDatabases(cluster)) {
     if (FromWire(row.database.name()) != name) continue;
     const std::string keys = row.size.has_value() ? Counted(row.size->keys(), "key") : "keys";
     const bool agreed =
@@ -262,16 +252,16 @@ absl::Status ConfirmDeletion(const Invocation& cli, const Session& session,
 int DeleteDatabase(const Invocation& cli, const DatabaseArguments& args) {
   const absl::Status can_ask = cli.CheckCanAsk("to delete the database and its keys");
   if (!args.yes && !can_ask.ok()) return cli.Fail(can_ask);
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
   if (!args.yes) {
-    if (auto agreed = ConfirmDeletion(cli, *session, args.name()); !agreed.ok()) {
+    if (auto agreed = ConfirmDeletion(cli, *cluster, args.name()); !agreed.ok()) {
       return cli.Fail(agreed);
     }
   }
   wire::DeleteDatabaseRequest request;
   *request.mutable_name() = ToWire(args.name());
-  const absl::Status deleted = session->client->Call<wire::DeleteDatabaseReply>(request).status();
+  const absl::Status deleted = cluster->entry().Call<wire::DeleteDatabaseReply>(request).status();
   if (!deleted.ok()) return cli.Fail(deleted);
   cli.environment.out(cli.json
                           ? FieldsJson({{"deleted", int64_t{args.number}}, {"user", args.user}})

@@ -71,20 +71,18 @@ struct AddNodeArguments {
 };
 
 int AddNode(const Invocation& cli, const AddNodeArguments& args) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto before = session->client->Status();
-  if (!before.ok()) return cli.Fail(before.status());
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
   wire::AddNodeRequest request;
   request.set_accept_data_loss(args.accept_data_loss);
   if (!args.replica_of.empty()) {
-    const auto member = cli.FindMember(*before, args.replica_of);
+    const auto member = cli.FindMember(cluster->status(), args.replica_of);
     if (!member.ok()) return cli.Fail(member.status());
-    const absl::Status able = CheckCanReplicate(*session, args.node, **member, cli.connect);
+    const absl::Status able = CheckCanReplicate(cluster->entry(), args.node, **member, cli.connect);
     if (!able.ok()) return cli.Fail(able);
     request.set_replica_of((*member)->id());
   }
-  if (auto ready = PrepareJoiner(args.node, cli.connect, *before, args.accept_data_loss);
+  if (auto ready = PrepareJoiner(args.node, cli.connect, cluster->status(), args.accept_data_loss);
       !ready.ok()) {
     return cli.Fail(ready);
   }
@@ -92,7 +90,7 @@ int AddNode(const Invocation& cli, const AddNodeArguments& args) {
   if (!address.ok()) return cli.Fail(address.status());
   *request.mutable_node() = *std::move(address);
   const int code = cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return session->client->Change(request, on_progress);
+    return cluster->entry().Change(request, on_progress);
   });
   WarnIfOpen(args.node, cli.connect, cli.environment);  // The join may change its users.
   return code;
@@ -130,34 +128,33 @@ int Reshard(const Invocation& cli, const ReshardArguments& args) {
   const bool ask = !args.yes && !args.dry_run;
   const absl::Status can_ask = cli.CheckCanAsk("to move the slots, or --dry-run to see the plan");
   if (ask && !can_ask.ok()) return cli.Fail(can_ask);
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto names = session->client->Status();
-  if (!names.ok()) return cli.Fail(names.status());
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const wire::ClusterStatus& names = cluster->status();
   wire::ReshardRequest request;
   request.set_to(args.to);
-  if (auto named = cli.ToId(*names, request.mutable_to()); !named.ok()) return cli.Fail(named);
+  if (auto named = cli.ToId(names, request.mutable_to()); !named.ok()) return cli.Fail(named);
   request.set_slots(static_cast<uint32_t>(args.slots));
   for (std::string from : args.from) {
-    if (auto named = cli.ToId(*names, &from); !named.ok()) return cli.Fail(named);
+    if (auto named = cli.ToId(names, &from); !named.ok()) return cli.Fail(named);
     request.add_from(from);
   }
   request.set_dry_run(true);
   wire::Progress plan;
   const absl::Status planned =
-      session->client->Change(request, [&](const wire::Progress& progress) {
+      cluster->entry().Change(request, [&](const wire::Progress& progress) {
         if (progress.phase() == "plan") plan = progress;
       });
   if (!planned.ok()) return cli.Fail(planned);
   if (args.dry_run && cli.json) cli.environment.out(PlanJson(plan));
-  if (!cli.json) cli.environment.out(PlanText(plan, *names, cli.terminal_width()));
+  if (!cli.json) cli.environment.out(PlanText(plan, names, cli.terminal_width()));
   if (args.dry_run) return kExitOk;
   if (ask && !cli.Confirm(absl::StrCat("Move ", plan.slots_total(), " slots?"))) {
     return cli.Fail(absl::CancelledError("nothing was moved"));
   }
   request.set_dry_run(false);
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return session->client->Change(request, on_progress);
+    return cluster->entry().Change(request, on_progress);
   });
 }
 
@@ -240,15 +237,14 @@ int Rebalance(const Invocation& cli, const RebalanceArguments& args) {
     weight->set_node(text.substr(0, equals));
     weight->set_weight(value);
   }
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto names = session->client->Status();
-  if (!names.ok()) return cli.Fail(names.status());
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
   for (wire::Weight& weight : *request.mutable_weights()) {
-    if (auto named = cli.ToId(*names, weight.mutable_node()); !named.ok()) return cli.Fail(named);
+    if (auto named = cli.ToId(cluster->status(), weight.mutable_node()); !named.ok())
+      return cli.Fail(named);
   }
   const auto rebalance = [&](const AdminClient::OnProgress& on_progress) {
-    return RunRebalance(cli, args, request, *session->client, *names, on_progress);
+    return RunRebalance(cli, args, request, cluster->entry(), cluster->status(), on_progress);
   };
   if (!cli.json || !args.dry_run) return cli.ShowProgress(rebalance);
   wire::Progress plan;

@@ -11,11 +11,12 @@
 #include "absl/strings/str_replace.h"
 #include "admin/cli/change/rolling_restart.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/members.h"
 #include "admin/cli/module_report.h"
 #include "admin/cli/render.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
+#include "admin/session/cluster_client.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -32,43 +33,19 @@ absl::Status RunCommand(const std::string& command, const wire::Node& node, bool
   return absl::AbortedError(absl::StrCat("the command failed (", how, "): ", line));
 }
 
-absl::Status AskMember(Members& members, const wire::Node& node, wire::ClusterStatus* status) {
-  return members.With(node, [status](AdminClient& client) {
-    absl::StatusOr<wire::ClusterStatus> answer = client.Status();
-    if (answer.ok()) *status = *std::move(answer);
-    return answer.status();
-  });
-}
-
-// Returns the status from the first member of `known` that answers, skipping the id `without`.
-absl::StatusOr<wire::ClusterStatus> LookFromElsewhere(Members& members,
-                                                      const wire::ClusterStatus& known,
-                                                      const std::string& without) {
-  absl::Status last = absl::UnavailableError("there is no other member to ask");
-  for (const wire::Node& node : known.nodes()) {
-    if (node.id() == without) continue;
-    wire::ClusterStatus status;
-    last = AskMember(members, node, &status);
-    if (last.ok()) return status;
-  }
-  return last;
-}
-
 struct MemberArguments {
   std::string member;
 };
 
 int Drain(const Invocation& cli, const MemberArguments& args) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
-  const auto member = cli.FindMember(*status, args.member);
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const auto member = cli.FindMember(cluster->status(), args.member);
   if (!member.ok()) return cli.Fail(member.status());
   wire::DrainRequest request;
   request.set_node((*member)->id());
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return session->client->Change(request, on_progress);
+    return cluster->entry().Change(request, on_progress);
   });
 }
 
@@ -92,17 +69,15 @@ struct RemoveNodeArguments {
 };
 
 int RemoveNode(const Invocation& cli, const RemoveNodeArguments& args) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
-  const auto member = cli.FindMember(*status, args.member);
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const auto member = cli.FindMember(cluster->status(), args.member);
   if (!member.ok()) return cli.Fail(member.status());
   wire::RemoveNodeRequest request;
   request.set_accept_data_loss(args.accept_data_loss);
   request.set_node((*member)->id());
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return session->client->Change(request, on_progress);
+    return cluster->entry().Change(request, on_progress);
   });
 }
 
@@ -132,54 +107,49 @@ struct ReplaceNodeArguments {
 // The new node joins the old node's shard as a replica, and takes over if the old node is the
 // primary. The new node then removes the old one from the cluster.
 int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto before = session->client->Status();
-  if (!before.ok()) return cli.Fail(before.status());
-  const auto found = cli.FindMember(*before, args.member);
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const wire::ClusterStatus& before = cluster->status();
+  const auto found = cli.FindMember(before, args.member);
   if (!found.ok()) return cli.Fail(found.status());
   const wire::Node& old = **found;
   if (OwnsData(old) && HealthOf(old) == NodeHealth::kFailed) {
-    const std::string name = NodeName(*before, old.id());
+    const std::string name = NodeName(before, old.id());
     return cli.Fail(absl::FailedPreconditionError(absl::StrCat(
         name, " is down: a replica has to take over first (slotmesh failover --force). If none is ",
         "left, add the new node (slotmesh add-node), then run: slotmesh remove-node ", name,
         " --accept-data-loss")));
   }
-  const wire::Node* const primary = PrimaryOf(*before, old.shard());
+  const wire::Node* const primary = PrimaryOf(before, old.shard());
   if (primary != nullptr) {
-    const absl::Status able = CheckCanReplicate(*session, args.new_address, *primary, cli.connect);
+    const absl::Status able =
+        CheckCanReplicate(cluster->entry(), args.new_address, *primary, cli.connect);
     if (!able.ok()) return cli.Fail(able);
   }
-  if (auto ready = PrepareJoiner(args.new_address, cli.connect, *before, args.accept_data_loss);
+  if (auto ready = PrepareJoiner(args.new_address, cli.connect, before, args.accept_data_loss);
       !ready.ok()) {
     return cli.Fail(ready);
   }
   std::string new_id;  // The new node may have the address of the old one.
   auto address = LocateForJoin(args.new_address, cli.connect, &new_id);
   if (!address.ok()) return cli.Fail(address.status());
-  Members members(*session->auth);
   const auto work = [&](const AdminClient::OnProgress& on_progress) -> absl::Status {
     wire::AddNodeRequest add;
     *add.mutable_node() = *address;
     add.set_accept_data_loss(args.accept_data_loss);
     if (primary != nullptr) add.set_replica_of(primary->id());
-    if (auto done = session->client->Change(add, on_progress); !done.ok()) return done;
-    const auto now = session->client->Status();
+    if (auto done = cluster->entry().Change(add, on_progress); !done.ok()) return done;
+    const auto now = cluster->entry().Status();
     if (!now.ok()) return now.status();
     const auto joined = FindMember(*now, new_id);
     if (!joined.ok()) return joined.status();
     const wire::Node* const leaving = FindById(*now, old.id());
     if (leaving != nullptr && IsPrimary(*leaving) && primary != nullptr) {
-      auto done = members.With(**joined, [&](AdminClient& client) {
-        return client.Change(wire::FailoverRequest(), on_progress);
-      });
-      if (!done.ok()) return done;
+      RETURN_IF_ERROR(cluster->Change(**joined, wire::FailoverRequest(), on_progress));
     }
     wire::RemoveNodeRequest remove;
     remove.set_node(old.id());
-    return members.With(**joined,
-                        [&](AdminClient& client) { return client.Change(remove, on_progress); });
+    return cluster->Change(**joined, remove, on_progress);
   };
   const int code = cli.ShowProgress(work);
   WarnIfOpen(args.new_address, cli.connect, cli.environment);  // The join may change its users.
@@ -216,27 +186,26 @@ struct FailoverArguments {
 };
 
 // One line for each module in which the shard's members differ.
-std::string ModuleWarnings(wire::ClusterStatus status, const std::string& shard, Members& members) {
-  auto& nodes = *status.mutable_nodes();
-  const auto is_outside = [&](const wire::Node& node) { return node.shard() != shard; };
-  nodes.erase(std::remove_if(nodes.begin(), nodes.end(), is_outside), nodes.end());
-  auto answers = members.AskAll<wire::ModulesReply>(status, wire::ModulesRequest());
-  std::erase_if(answers, [](const Members::MemberModules& one) { return !one.reply.ok(); });
+std::string ModuleWarnings(const ClusterClient& cluster, const std::string& shard) {
+  const auto asked = [&](const wire::Node& node) {
+    return node.shard() == shard && IsOnline(node);
+  };
+  auto answers = cluster.CallEach<wire::ModulesReply>(wire::ModulesRequest(), asked);
+  std::erase_if(answers, [](const auto& one) { return !one.reply.ok(); });
   std::string text;
   for (const std::string& warning : ReportOf(answers).warnings) text += warning + "\n";
   return text;
 }
 
 int Failover(const Invocation& cli, const FailoverArguments& args) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
-  const auto named = cli.FindMember(*status, args.member);
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const wire::ClusterStatus& status = cluster->status();
+  const auto named = cli.FindMember(status, args.member);
   if (!named.ok()) return cli.Fail(named.status());
   const wire::Node* next = *named;
   const bool is_primary = IsPrimary(*next);
-  const std::string name = NodeName(*status, next->id());
+  const std::string name = NodeName(status, next->id());
   if (is_primary ? args.promote : args.step_down) {
     return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
       wire::Progress done;
@@ -247,7 +216,7 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
       return absl::OkStatus();
     });
   }
-  if (is_primary) next = BestReplica(*status, next->shard());
+  if (is_primary) next = BestReplica(status, next->shard());
   if (next == nullptr || !IsReplica(*next)) {
     return cli.Fail(
         absl::FailedPreconditionError(absl::StrCat(name, " has no replica that could take over")));
@@ -257,14 +226,12 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
                                    is_primary ? "--step-down" : "--promote",
                                    ", repeating this command reverses that.\n"));
   }
-  Members members(*session->auth);
-  cli.ForText().out(ModuleWarnings(*status, next->shard(), members));
+  cli.ForText().out(ModuleWarnings(*cluster, next->shard()));
   wire::FailoverRequest request;
   request.set_force(args.force);
   request.set_accept_data_loss(args.accept_data_loss);
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return members.With(*next,
-                        [&](AdminClient& client) { return client.Change(request, on_progress); });
+    return cluster->Change(*next, request, on_progress);
   });
 }
 
@@ -297,26 +264,20 @@ Subcommand FailoverCommand() {
 }
 
 // Returns 0 for a member of an older release, which cannot say whether its files keep its keys.
-absl::StatusOr<uint64_t> KeysLostOnRestart(Members& members, const wire::Node& node) {
-  uint64_t keys = 0;
-  const absl::Status asked = members.With(node, [&keys](AdminClient& client) {
-    const auto reply = client.Call<wire::HoldingsReply>(wire::HoldingsRequest());
-    if (reply.ok() && reply->lost_on_restart()) keys = reply->keys();
-    return reply.status();
-  });
-  if (!asked.ok() && !absl::IsUnimplemented(asked)) return asked;
-  return keys;
+absl::StatusOr<uint64_t> KeysLostOnRestart(const ClusterClient& cluster, const wire::Node& node) {
+  const auto reply = cluster.Call<wire::HoldingsReply>(node, wire::HoldingsRequest());
+  if (!reply.ok() && !absl::IsUnimplemented(reply.status())) return reply.status();
+  return reply.ok() && reply->lost_on_restart() ? reply->keys() : 0;
 }
 
 // A member starts its program twice for the check, and gives up on each after 20 s.
 constexpr absl::Duration kRestartCheckTimeout = absl::Seconds(45);
 
 // A member of an older release cannot check itself, and passes.
-absl::Status CheckRestart(Members& members, const wire::Node& node) {
-  const absl::Status able = members.With(node, [](AdminClient& client) {
-    return client.Call<wire::CheckRestartReply>(wire::CheckRestartRequest()).status();
-  });
-  return absl::IsUnimplemented(able) ? absl::OkStatus() : able;
+absl::Status CheckRestart(const ClusterClient& cluster, const wire::Node& node) {
+  const auto able = cluster.Call<wire::CheckRestartReply>(node, wire::CheckRestartRequest(),
+                                                          kRestartCheckTimeout);
+  return absl::IsUnimplemented(able.status()) ? absl::OkStatus() : able.status();
 }
 
 struct RollingRestartArguments {
@@ -327,40 +288,32 @@ struct RollingRestartArguments {
 };
 
 int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  auto known = session->client->Status();
-  if (!known.ok()) return cli.Fail(known.status());
-  Members members(*session->auth);
+  auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
   RestartEnvironment environment;
-  environment.look = [&](const std::string& without) {
-    auto status = LookFromElsewhere(members, *known, without);
-    if (status.ok()) known = status;
-    return status;
+  environment.look = [&](const std::string& without) -> absl::StatusOr<wire::ClusterStatus> {
+    RETURN_IF_ERROR(cluster->RefreshWithout(without));
+    return cluster->status();
   };
   environment.serves = [&](const wire::Node& node) {
-    wire::ClusterStatus status;
-    return AskMember(members, node, &status).ok() && IsServing(status);
+    const auto status = cluster->Call<wire::ClusterStatus>(node, wire::StatusRequest());
+    return status.ok() && IsServing(*status);
   };
   environment.fail_over = [&](const wire::Node& node) {
-    return members.With(node, [](AdminClient& client) {
-      return client.Change(wire::FailoverRequest(), [](const wire::Progress&) {});
-    });
+    return cluster->Change(node, wire::FailoverRequest(), [](const wire::Progress&) {});
   };
-  Members patient(*session->auth, kRestartCheckTimeout);
   environment.check_restart = [&](const wire::Node& node) {
     // A command may start another program, or use other files.
-    return args.command.empty() ? CheckRestart(patient, node) : absl::OkStatus();
+    return args.command.empty() ? CheckRestart(*cluster, node) : absl::OkStatus();
   };
-  environment.claims = members.ForStopClaims();
+  environment.claims = StopClaimsOn(*cluster);
   environment.restart = [&](const wire::Node& node) {
     if (!args.command.empty()) return RunCommand(args.command, node, cli.json);
-    return patient.With(node, [](AdminClient& client) {
-      return client.Call<wire::RestartReply>(wire::RestartRequest()).status();
-    });
+    return cluster->Call<wire::RestartReply>(node, wire::RestartRequest(), kRestartCheckTimeout)
+        .status();
   };
   environment.keys_lost_on_restart = [&](const wire::Node& node) {
-    return KeysLostOnRestart(members, node);
+    return KeysLostOnRestart(*cluster, node);
   };
   environment.now = cli.environment.now;
   environment.sleep = cli.environment.sleep;

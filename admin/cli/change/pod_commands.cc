@@ -1,18 +1,20 @@
 // slotmesh pod-stop and pod-zone, which a Kubernetes pod runs.
-#include <algorithm>
 #include <fstream>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/change/kubernetes.h"
 #include "admin/cli/change/pod_stop.h"
+#include "admin/cli/change/stop_claim.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/members.h"
 #include "admin/declared/declaration.h"
 #include "admin/session/advice.h"
+#include "admin/session/choose.h"
+#include "admin/session/cluster_client.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -38,17 +40,13 @@ absl::StatusOr<bool> ScaleDown(AdminClient& client, uint32_t ordinal_limit) {
   return reply->left();
 }
 
-absl::Status TakeOver(Members& members, const wire::Node& replica) {
-  return members.With(replica, [](AdminClient& client) {
-    return client.Change(wire::FailoverRequest(), [](const wire::Progress&) {});
-  });
+absl::Status TakeOver(const ClusterClient& cluster, const wire::Node& replica) {
+  return cluster.Change(replica, wire::FailoverRequest(), [](const wire::Progress&) {});
 }
 
-std::string ClaimOwnStop(AdminClient& client, Members& members) {
-  const absl::StatusOr<wire::ClusterStatus> status = client.Status();
-  if (!status.ok()) return "";
-  const auto self = std::ranges::find_if(status->nodes(), &wire::Node::myself);
-  return self == status->nodes().end() ? "" : ClaimStop(*status, *self, members.ForStopClaims());
+std::string ClaimOwnStop(ClusterClient& cluster) {
+  const wire::Node* const self = cluster.Refresh().ok() ? SelfOf(cluster.status()) : nullptr;
+  return self == nullptr ? "" : ClaimStop(cluster.status(), *self, StopClaimsOn(cluster));
 }
 
 int PodStop(const Invocation& cli, const PodStopArguments& args) {
@@ -60,16 +58,17 @@ int PodStop(const Invocation& cli, const PodStopArguments& args) {
     return cli.Fail(absl::InvalidArgumentError(absl::StrCat(
         "'", pod, "' is not the name of a StatefulSet's pod: give --pod NAME-ORDINAL")));
   }
-  const auto session = cli.Connect();
+  auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
-  Members members(*session->auth);
+  // The hook retries if the node does not answer at first.
+  ClusterClient cluster(*std::move(session), cli.connect, cli.environment);
   const KubernetesAccess access{cli.environment, args.service_account, cli.connect.timeout()};
   const PodStopEnvironment environment{
       .read_limit = [&] { return ReadOrdinalLimit(access, name.substr(0, name.rfind('-'))); },
-      .scale_down = [&](uint32_t limit) { return ScaleDown(*session->client, limit); },
-      .status = [&] { return session->client->Status(); },
-      .take_over = [&](const wire::Node& replica) { return TakeOver(members, replica); },
-      .claim_stop = [&] { return ClaimOwnStop(*session->client, members); },
+      .scale_down = [&](uint32_t limit) { return ScaleDown(cluster.entry(), limit); },
+      .status = [&] { return cluster.entry().Status(); },
+      .take_over = [&](const wire::Node& replica) { return TakeOver(cluster, replica); },
+      .claim_stop = [&] { return ClaimOwnStop(cluster); },
       .report = [&](const std::string& line) { cli.ForText().out(line + "\n"); },
       .now = cli.environment.now,
       .sleep = cli.environment.sleep};

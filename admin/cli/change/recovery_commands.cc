@@ -6,8 +6,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/members.h"
 #include "admin/cli/render.h"
+#include "admin/session/cluster_client.h"
 #include "gossip/bus/refusal.h"
 
 namespace slotmesh::admin {
@@ -16,15 +16,15 @@ namespace {
 // The voters that do not answer. Fails if a majority answers, so that the operator is not asked in
 // vain. A voter that refuses this tool runs, and may belong to a majority (SAFETY 41). A restarted
 // voter may have lost its ledger, which only the node's own survey can tell.
-absl::StatusOr<std::vector<std::string>> FindLostVoters(const wire::ClusterStatus& status,
-                                                        Members& members) {
+absl::StatusOr<std::vector<std::string>> FindLostVoters(const ClusterClient& cluster) {
+  const wire::ClusterStatus& status = cluster.status();
   std::vector<std::string> lost;
   std::vector<std::string> refusing;
   size_t voters = 0;
   size_t intact = 0;
+  const auto is_voter = [](const wire::Node& node) { return node.voter(); };
   for (const auto& answer :
-       members.AskAll<wire::ClusterStatus>(status, wire::StatusRequest(), /*online_only=*/false)) {
-    if (!answer.node->voter()) continue;
+       cluster.CallEach<wire::ClusterStatus>(wire::StatusRequest(), is_voter)) {
     ++voters;
     if (bus::IsCredentialRefusal(answer.reply.status())) {
       refusing.push_back(NodeName(status, answer.node->id()));
@@ -63,18 +63,15 @@ struct RecoverQuorumArguments {
 int RecoverQuorum(const Invocation& cli, const RecoverQuorumArguments& args) {
   const absl::Status can_ask = cli.CheckCanAsk("if the lost voters never come back");
   if (!args.yes && !can_ask.ok()) return cli.Fail(can_ask);
-  const auto session = cli.Connect();
-  if (!session.ok()) return cli.Fail(session.status());
-  const auto status = session->client->Status();
-  if (!status.ok()) return cli.Fail(status.status());
-  Members members(*session->auth);
-  const auto lost = FindLostVoters(*status, members);
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const auto lost = FindLostVoters(*cluster);
   if (!lost.ok()) return cli.Fail(lost.status());
   if (!cli.json) cli.environment.out(Explanation(*lost));
   if (!args.yes && !cli.Confirm("Are they lost for good?")) {
     return cli.Fail(absl::CancelledError("nothing was changed"));
   }
-  const auto done = session->client->Call<wire::RecoverQuorumReply>(wire::RecoverQuorumRequest());
+  const auto done = cluster->entry().Call<wire::RecoverQuorumReply>(wire::RecoverQuorumRequest());
   if (!done.ok()) return cli.Fail(done.status());
   cli.environment.out(cli.json ? "{\"recovered\": true}\n"
                                : "The cluster decides again. Replicas replace lost primaries. "

@@ -108,6 +108,24 @@ std::string ObstacleToStop(const wire::ClusterStatus& status, const wire::Node& 
 
 }  // namespace
 
+StopClaimEnvironment StopClaimsOn(const ClusterClient& cluster) {
+  const auto ask = [&cluster](const wire::ClusterStatus& status) {
+    const auto asked = [&status](const wire::Node& node) {
+      return IsOnline(node) && FindById(status, node.id()) != nullptr;
+    };
+    std::vector<wire::ClusterStatus> answers;
+    for (auto& answer : cluster.CallEach<wire::ClusterStatus>(wire::StatusRequest(), asked)) {
+      if (answer.reply.ok()) answers.push_back(*std::move(answer.reply));
+    }
+    return answers;
+  };
+  const auto announce = [&cluster](const wire::Node& node, const wire::AnnounceStopRequest& stop) {
+    // A member that does not answer this counts as away for the other tools too.
+    cluster.Call<wire::AnnounceStopReply>(node, stop).IgnoreError();
+  };
+  return {.ask = ask, .announce = announce};
+}
+
 std::string ClaimStop(const wire::ClusterStatus& status, const wire::Node& member,
                       const StopClaimEnvironment& environment) {
   // The first look keeps a tool that has to wait anyway from holding up others.

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "admin/rpc/admin.pb.h"
+#include "admin/session/cluster_client.h"
 
 namespace slotmesh::admin {
 
@@ -22,6 +23,9 @@ struct StopClaimEnvironment {
   // Sends the request to the member. A member of an older release ignores it.
   std::function<void(const wire::Node&, const wire::AnnounceStopRequest&)> announce;
 };
+
+// Borrows `cluster`.
+StopClaimEnvironment StopClaimsOn(const ClusterClient& cluster);
 
 // Returns why `member` of `status` must not stop now. If that is empty, its stop is announced.
 std::string ClaimStop(const wire::ClusterStatus& status, const wire::Node& member,

@@ -3,102 +3,54 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <future>
-#include <map>
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/progress.h"
 #include "admin/cli/table.h"
 #include "admin/resp/cause.h"
 #include "admin/rpc/wire_enums.h"
-#include "admin/session/blocked_node.h"
 #include "admin/session/choose.h"
-#include "admin/session/connect.h"
-#include "node/threads/in_parallel.h"
 #include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 
-absl::StatusOr<node::ReplyValue> MemberPorts::Member::Ask(const std::vector<std::string>& words) {
-  if (!client.has_value()) return fault;
-  absl::StatusOr<node::ReplyValue> reply = client->Ask(words);
-  if (!reply.ok()) return About(port, reply.status());
-  if (!reply->is_error()) return reply;
-  if (CauseOf(*reply) == Cause::kUnknownCommand) {
-    return absl::FailedPreconditionError(
-        absl::StrCat(name, " lacks ", words[0], ". It runs an older release, or has renamed it"));
-  }
-  return FromError(port, reply->text);
+absl::StatusOr<node::ReplyValue> MemberPorts::Member::Ask(
+    const std::vector<std::string>& words) const {
+  absl::StatusOr<node::ReplyValue> reply = cluster->Ask(node, words);
+  if (CauseOf(reply.status()) != Cause::kUnknownCommand) return reply;
+  return absl::FailedPreconditionError(
+      absl::StrCat(name, " lacks ", words[0], ". It runs an older release, or has renamed it"));
 }
 
-void MemberPorts::LimitWait(absl::Duration timeout) {
-  options_.timeout_seconds = std::min(options_.timeout_seconds, absl::ToDoubleSeconds(timeout));
-}
-
-absl::Status MemberPorts::AskForStatus() {
-  if (status_.standalone()) return absl::OkStatus();
-  absl::StatusOr<wire::ClusterStatus> status = absl::UnavailableError("");
-  if (session_.has_value()) status = session_->client->Status();
-  if (!status.ok()) {
-    session_.reset();
-    auto session = ConnectEvenIfBlocked("", /*any_member=*/true, cli_.connect, cli_.environment);
-    if (const std::optional<HostPort> alone = StandaloneNodeIn(session.status())) {
-      status_.set_standalone(true);
-      wire::Node& node = *status_.add_nodes();
-      node.set_host(alone->host);
-      cli_.connect.tls ? node.set_tls_port(alone->port) : node.set_port(alone->port);
-      node.set_role("primary");
-      return absl::OkStatus();
-    }
-    if (!session.ok()) return session.status();
-    status = session_.emplace(*std::move(session)).client->Status();
-  }
-  if (!status.ok()) return status.status();
-  status_ = *std::move(status);
-  return absl::OkStatus();
+bool MemberPorts::IsChosen(const wire::Node& node) const {
+  return ClientPort(node) != 0 &&
+         (choice_ == Choice::kAll || OwnsData(node) || status().standalone());
 }
 
 absl::Status MemberPorts::Find() {
-  absl::StatusOr<OpenConnection> open = ClientPorts(options_);
-  if (!open.ok()) return open.status();
-  open_ = *std::move(open);
-  if (absl::Status asked = AskForStatus(); !asked.ok()) return asked;
-  std::multimap<std::pair<std::string, uint32_t>, const wire::Node*> by_address;
-  for (const wire::Node& node : status_.nodes()) {
-    const bool chosen = choice_ == Choice::kAll || OwnsData(node) || status_.standalone();
-    if (chosen && ClientPort(node) != 0)
-      by_address.emplace(std::pair(node.host(), ClientPort(node)), &node);
+  if (!cluster_.has_value() || !cluster_->Refresh().ok()) {
+    ASSIGN_OR_RETURN(auto cluster, ClusterClient::OpenAnyNode(cli_.connect, cli_.environment));
+    cluster_.emplace(std::move(cluster)).LimitWait(wait_max_);
   }
-  if (by_address.empty()) return absl::FailedPreconditionError("no member owns a slot");
-  std::vector<Member> before = std::exchange(members_, {});
-  for (const auto& [address, node] : by_address) {
-    Member& member = members_.emplace_back(Member{.node = *node, .name = AddressText(*node)});
-    const absl::StatusOr<HostPort> port = ClientAddressOf(*node, member.name, options_);
-    // The member that has answered is reached as the user named it, perhaps through a tunnel.
-    const bool answered = node->myself() && session_->node.port != 0;
-    member.port = answered ? session_->node : port.value_or(HostPort());
-    if (!answered) member.fault = port.status();
+  members_.clear();
+  for (const wire::Node* node : cluster_->Members(std::bind_front(&MemberPorts::IsChosen, this))) {
+    Member& member = members_.emplace_back(Member{*node, AddressText(*node), &*cluster_});
     if (HealthOf(*node) == NodeHealth::kFailed || HealthOf(*node) == NodeHealth::kUnreachable)
       member.fault = absl::UnavailableError(absl::StrCat(member.name, " is down"));
-    const auto known = std::ranges::find(before, member.name, &Member::name);
-    if (known != before.end() && known->fault.ok() && known->client.has_value())
-      member.client.emplace(*std::move(known->client));
   }
+  if (members_.empty()) return absl::FailedPreconditionError("no member owns a slot");
   return absl::OkStatus();
 }
 
 void MemberPorts::ForEach(absl::FunctionRef<absl::Status(Member&, size_t)> ask) {
-  const auto ask_one = [&](size_t i) {
-    Member& member = members_[i];
-    if (member.fault.ok() && !member.client.has_value()) {
-      absl::StatusOr<RespClient> client = open_(member.port);
-      member.fault = client.status();
-      if (client.ok()) member.client.emplace(*std::move(client));
-    }
-    if (member.fault.ok()) member.fault = ask(member, i);
+  const auto ask_one = [&](const wire::Node&, size_t i) {
+    if (members_[i].fault.ok()) members_[i].fault = ask(members_[i], i);
   };
-  node::InParallel(members_.size(), ask_one, kAskedAtOnceMax);
+  cluster_->ForEachMember(std::bind_front(&MemberPorts::IsChosen, this), ask_one, kAskedAtOnceMax);
 }
 
 void MemberPorts::ForEachWithProgress(absl::FunctionRef<absl::Status(Member&, size_t)> ask) {

@@ -1,4 +1,4 @@
-// Asks the members of a cluster, or one standalone node, through their client ports.
+// Gathers a report from the members of a ClusterClient, and shows the progress and the gaps.
 //
 // A member that fails keeps its error, and the others are still asked. Calls block. Borrows `cli`.
 #ifndef SLOTMESH_ADMIN_CLI_LOAD_MEMBER_PORTS_H_
@@ -16,6 +16,7 @@
 #include "admin/cli/invocation.h"
 #include "admin/cli/syntax/subcommand.h"
 #include "admin/load/reports.h"
+#include "admin/session/cluster_client.h"
 #include "admin/view/json_output.h"
 
 namespace slotmesh::admin {
@@ -29,7 +30,7 @@ class MemberPorts {
 
   struct Member {
     // An error reply becomes an error.
-    absl::StatusOr<node::ReplyValue> Ask(const std::vector<std::string>& words);
+    absl::StatusOr<node::ReplyValue> Ask(const std::vector<std::string>& words) const;
     // `words` follow SERVERLOAD.
     template <typename Report>
     absl::Status AskFor(std::vector<std::string> words, Report* report) {
@@ -44,19 +45,18 @@ class MemberPorts {
 
     wire::Node node;
     std::string name;  // Its address.
-    HostPort port;
-    std::optional<RespClient> client;
+    const ClusterClient* cluster = nullptr;
     absl::Status fault;
   };
 
   MemberPorts(const Invocation& cli, Choice choice)
-      : cli_(cli), options_(cli.connect), choice_(choice), begin_(cli.environment.now()) {}
+      : cli_(cli), choice_(choice), begin_(cli.environment.now()) {}
 
-  // Applies to connections from now on.
-  void LimitWait(absl::Duration timeout);
+  // Call before Find().
+  void LimitWait(absl::Duration timeout) { wait_max_ = timeout; }
   // Learns the members. A later call keeps the connections that work, and forgets the errors.
   absl::Status Find();
-  const wire::ClusterStatus& status() const { return status_; }
+  const wire::ClusterStatus& status() const { return cluster_->status(); }
   const std::vector<Member>& members() const { return members_; }  // By address.
 
   // Calls `ask` on several threads, for each member without an error, with its index.
@@ -73,16 +73,14 @@ class MemberPorts {
   int Finish(const std::string& text, Json json);
 
  private:
-  absl::Status AskForStatus();
+  bool IsChosen(const wire::Node& node) const;
   void ClearProgress();
 
   const Invocation& cli_;
-  ConnectOptions options_;
   const Choice choice_;
   const absl::Time begin_;
-  std::optional<Session> session_;
-  OpenConnection open_;
-  wire::ClusterStatus status_;
+  absl::Duration wait_max_ = absl::InfiniteDuration();
+  std::optional<ClusterClient> cluster_;
   std::vector<Member> members_;
   absl::Time progress_shown_ = absl::InfinitePast();
 };

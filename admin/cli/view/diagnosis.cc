@@ -23,11 +23,6 @@ bool IsOneOf(const wire::Finding& finding, std::initializer_list<State> states) 
   return std::ranges::any_of(states, [&](State state) { return finding.state() == NameOf(state); });
 }
 
-const wire::Node* SelfOf(const wire::ClusterStatus& status) {
-  const auto self = std::ranges::find_if(status.nodes(), &wire::Node::myself);
-  return self == status.nodes().end() ? nullptr : &*self;
-}
-
 const wire::ClusterStatus* OwnStatus(const Survey& survey, const wire::Node& node) {
   const auto answers = survey.find(node.id());
   if (answers == survey.end() || !answers->second.status.ok()) return nullptr;

@@ -26,8 +26,6 @@ void CompareModules(const Survey& survey, wire::ClusterStatus* status);
 // `about` may be null.
 void Add(const Finding& finding, const wire::Node* about, wire::ClusterStatus* status);
 bool IsOneOf(const wire::Finding& finding, std::initializer_list<State> states);
-// The entry of the member that made `status`. Null if it has no map.
-const wire::Node* SelfOf(const wire::ClusterStatus& status);
 // The member's own status. Null if it did not answer, or if another node did at its address.
 const wire::ClusterStatus* OwnStatus(const Survey& survey, const wire::Node& node);
 std::string AddressList(const std::vector<const wire::Node*>& nodes);

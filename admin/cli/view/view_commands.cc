@@ -4,12 +4,12 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/live_view.h"
-#include "admin/cli/members.h"
 #include "admin/cli/render.h"
 #include "admin/cli/view/diagnosis.h"
 #include "admin/cli/view/standalone.h"
@@ -17,6 +17,8 @@
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
 #include "admin/session/blocked_node.h"
+#include "admin/session/cluster_client.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -24,17 +26,13 @@ namespace {
 using TextRenderer = std::string (*)(const wire::ClusterStatus&, size_t width);
 using JsonRenderer = std::string (*)(const wire::ClusterStatus&);
 
-absl::StatusOr<Session> ConnectToView(const Invocation& cli) {
-  return ConnectEvenIfBlocked("", /*any_member=*/true, cli.connect, cli.environment);
-}
-
 // For the commands that show no findings.
 int ShowMembers(const Invocation& cli, TextRenderer as_text, JsonRenderer as_json) {
-  const auto session = ConnectToView(cli);
-  auto status = session.ok() ? session->client->Status() : session.status();
-  if (!status.ok()) return cli.Fail(status.status());
-  Members(*session->auth).Complete(&*status);
-  cli.environment.out(cli.json ? as_json(*status) : as_text(*status, cli.terminal_width()));
+  auto session = ConnectEvenIfBlocked("", /*any_member=*/true, cli.connect, cli.environment);
+  const auto cluster = ClusterClient::Open(std::move(session), cli.connect, cli.environment);
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  const wire::ClusterStatus status = MeasureMembers(*cluster);
+  cli.environment.out(cli.json ? as_json(status) : as_text(status, cli.terminal_width()));
   return kExitOk;
 }
 
@@ -42,12 +40,8 @@ int Nodes(const Invocation& cli) { return ShowMembers(cli, &NodesText, &NodesJso
 int Slots(const Invocation& cli) { return ShowMembers(cli, &SlotsText, &SlotsJson); }
 
 absl::StatusOr<wire::ClusterStatus> SurveyOnce(const Invocation& cli) {
-  const auto session = ConnectToView(cli);
-  if (const auto node = StandaloneNodeIn(session.status()))
-    return SurveyStandalone(*node, cli.connect);
-  if (!session.ok()) return session.status();
-  Members members(*session->auth);
-  return SurveyCluster(*session, members, cli.connect, cli.environment);
+  ASSIGN_OR_RETURN(auto cluster, ClusterClient::OpenAnyNode(cli.connect, cli.environment));
+  return SurveyCluster(cluster, cli.connect, cli.environment);
 }
 
 int Status(const Invocation& cli) {
@@ -173,20 +167,15 @@ Subcommand UnblockCommand() {
 // Shows the status until the count is reached or the member fails. Counts the looks in *seen.
 // Each look is a call with a timeout, so a member that hangs cannot leave an old status on display.
 absl::Status WatchMember(const Invocation& cli, const LiveArguments& args, int64_t* seen) {
-  const auto session = ConnectToView(cli);
-  const std::optional<HostPort> standalone = StandaloneNodeIn(session.status());
-  if (!session.ok() && !standalone) return session.status();
-  std::optional<Members> members;
-  if (session.ok()) members.emplace(*session->auth);
+  ASSIGN_OR_RETURN(auto cluster, ClusterClient::OpenAnyNode(cli.connect, cli.environment));
   for (;;) {
-    const auto status = standalone
-                            ? SurveyStandalone(*standalone, cli.connect)
-                            : SurveyCluster(*session, *members, cli.connect, cli.environment);
+    const auto status = SurveyCluster(cluster, cli.connect, cli.environment);
     if (!status.ok()) return status.status();
     if (cli.json) cli.environment.out(StatusJson(*status));
     if (!cli.json) ShowLook(cli, *seen, StatusText(*status, cli.terminal_width()));
     if (++*seen == args.count) return absl::OkStatus();
     cli.environment.sleep(absl::Seconds(args.interval_seconds));
+    RETURN_IF_ERROR(cluster.Refresh());
   }
 }
 
