@@ -41,7 +41,7 @@ absl::StatusOr<uint64_t> ParseRateLimit(const std::string& text) {
 }
 
 ConnectOptions ForCopy(ConnectOptions options) {
-  options.accepts_single_port = true;
+  options.read_layout = ReadClientLayout;
   options.login.verify = true;
   return options;
 }

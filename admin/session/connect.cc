@@ -11,6 +11,7 @@
 #include "admin/session/choose.h"
 #include "admin/view/member_name.h"
 #include "node/threads/in_parallel.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -50,19 +51,26 @@ absl::Status WithConnectAdvice(const absl::Status& status) {
                     "For a trial cluster on this machine, run: slotmesh dev up");
 }
 
+absl::Status CheckCandidate(const Candidate& candidate, const ConnectOptions& options) {
+  const HostPort& address = candidate.address;
+  ASSIGN_OR_RETURN(const OpenConnection open, ClientPorts(options));
+  ASSIGN_OR_RETURN(RespClient client, open(address));
+  if (options.read_layout != nullptr && candidate.id.empty()) {
+    ASSIGN_OR_RETURN(const Layout layout, options.read_layout(address, client));
+    return layout.clustered || IsSinglePort(client) ? absl::OkStatus() : StandaloneError(address);
+  }
+  ASSIGN_OR_RETURN(const std::vector<ListedNode> nodes, AskClusterNodes(address, client));
+  if (candidate.id.empty() || nodes[0].id == candidate.id) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat("member ", candidate.id, " was at ",
+                                                    ToText(address), ", but node ", nodes[0].id,
+                                                    " answers there now (see: slotmesh check)"));
+}
+
 void Probe(Candidate* candidate, const ConnectOptions& options, const CliEnvironment& environment) {
-  const auto open = ClientPorts(options);
   const absl::Time start = environment.now();
-  const absl::StatusOr<NodeLocation> location =
-      open.ok() ? Locate(candidate->address, *open, /*want_secret=*/false) : open.status();
-  const bool accepted =
-      options.accepts_single_port && CauseOf(location.status()) == Cause::kSinglePort;
-  candidate->answer = accepted ? absl::OkStatus() : location.status();
-  candidate->timed_out = !location.ok() && environment.now() - start >= options.timeout() / 2;
-  if (!location.ok() || candidate->id.empty() || location->id == candidate->id) return;
-  candidate->answer = absl::FailedPreconditionError(
-      absl::StrCat("member ", candidate->id, " was at ", ToText(candidate->address), ", but node ",
-                   location->id, " answers there now (see: slotmesh check)"));
+  candidate->answer = CheckCandidate(*candidate, options);
+  candidate->timed_out =
+      !candidate->answer.ok() && environment.now() - start >= options.timeout() / 2;
 }
 
 // Probes the first `count` candidates in parallel, except those whose answer is known.
@@ -185,7 +193,7 @@ absl::StatusOr<HostPort> ChooseNode(const ConnectOptions& options,
 
 absl::StatusOr<Session> Connect(const ConnectOptions& options, const CliEnvironment& environment) {
   auto node = ChooseNode(options, environment);
-  if (!options.bus.empty() && IsUnreachable(node.status())) {
+  if (!options.bus.empty() && (IsUnreachable(node.status()) || !ReplyIn(node.status()).empty())) {
     // With --bus, the client port only supplies the secret, and the bus may need none.
     const std::vector<Candidate> listed = AddressesIn(options.node);
     if (!listed.empty()) node = listed[0].address;

@@ -7,6 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "admin/resp/layout.h"
 #include "admin/resp/locate.h"
 #include "admin/rpc/client.h"
 #include "admin/session/environment.h"
@@ -28,8 +29,10 @@ struct ConnectOptions {
   std::string tls_certificate_file;
   std::string tls_key_file;
   std::string tls_ca_file;
-  bool tls = false;                  // Clients, too, speak TLS with the node.
-  bool accepts_single_port = false;  // ChooseNode() may return a single port.
+  bool tls = false;  // Clients, too, speak TLS with the node.
+  // ChooseNode() tests each of several addresses with the subcommand's own request for the layout,
+  // so that the choice needs no further right. Null: CLUSTER NODES.
+  ReadLayout read_layout = nullptr;
   double timeout_seconds = 10;
 
   absl::Duration timeout() const { return absl::Seconds(timeout_seconds); }
