@@ -101,7 +101,9 @@ std::vector<Subcommand> CallCommands() {
   const auto args = std::make_shared<CallArguments>();
   return {{
       .name = "call",
-      .summary = "Send one client command to one node or to many, and print the replies",
+      .summary = "Send a client command to one node or to many",
+      .examples = {{"Ask one node", "call db1:7000 INFO memory"},
+                   {"Count the keys of each shard", "call --primaries DBSIZE"}},
       .options = {{.name = "member",
                    .value = &args->member,
                    .help = "The node. Leave it out with --all, --primaries or --replicas",

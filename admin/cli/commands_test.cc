@@ -7,9 +7,12 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
+#include "admin/cli/syntax/help.h"
+#include "admin/cli/syntax/parser.h"
 #include "admin/cli/testing/cli_testing.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "node/resp/split_args.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -91,6 +94,38 @@ TEST_F(CommandsTest, EveryCommandThatChangesSomethingAcceptsYes) {
                   "functions list", "functions diff", "database list", "users list", "config get",
                   "config diff", "check-rdb", "completion", "backup list", "backup verify", "top",
                   "load", "keys", "slowlog", "clients", "events", "help", "version"));
+}
+
+TEST_F(CommandsTest, EveryCommandHasExamplesThatParse) {
+  for (const Leaf& leaf : leaves_) {
+    const std::string name = "slotmesh " + absl::StrJoin(leaf.path, " ");
+    EXPECT_FALSE(leaf.command.examples.empty()) << name;
+    for (const Example& example : leaf.command.examples) {
+      GlobalArguments global;
+      const Subcommand tool = ToolCommand(&global, environment_);
+      const ParsedArguments parsed =
+          ParseArguments(tool, node::SplitArgs(example.arguments).value());
+      EXPECT_TRUE(parsed.status.ok()) << example.arguments << ": " << parsed.status;
+      EXPECT_EQ(CommandName(parsed.path), name) << example.arguments;
+    }
+  }
+}
+
+TEST_F(CommandsTest, EveryCommandBelongsToATask) {
+  for (const Subcommand& command : AllCommands(environment_))
+    EXPECT_NE(command.group, "") << command.name;
+}
+
+TEST_F(CommandsTest, EveryOptionHasHelpAndRefersOnlyToOptionsThatExist) {
+  for (const Leaf& leaf : leaves_) {
+    std::set<std::string> names = {""};
+    for (const Option& option : leaf.command.options) names.insert(option.names().back());
+    for (const Option& option : leaf.command.options) {
+      SCOPED_TRACE(absl::StrJoin(leaf.path, " ") + " " + option.name);
+      EXPECT_NE(option.help, "");
+      EXPECT_TRUE(names.contains(option.needs) && names.contains(option.excludes));
+    }
+  }
 }
 
 TEST_F(CommandsTest, ACallThatGrpcCancelsNamesTheMemberThatShutsDown) {

@@ -57,7 +57,9 @@ std::vector<Subcommand> CompletionCommands() {
   const auto args = std::make_shared<CompletionArguments>();
   return {{
       .name = "completion",
-      .summary = "Print a shell's completion script: eval \"$(slotmesh completion bash)\"",
+      .summary = "Print the completion script for bash or zsh",
+      .examples = {{"Print the script, which eval \"$(...)\" loads into your shell",
+                    "completion bash"}},
       .options = {{.name = "shell",
                    .value = &args->shell,
                    .help = "The shell",

@@ -55,7 +55,13 @@ Subcommand SetConfigCommand() {
   return {
       .name = "set",
       .summary = "Set a directive or a module's setting on every node",
-      .options = {{.name = "name", .value = &args->name, .help = "The setting", .required = true},
+      .examples = {{"Change two settings in one step",
+                    "config set maxmemory 8gb maxmemory-policy allkeys-lru"}},
+      .options = {{.name = "name",
+                   .value = &args->name,
+                   .help = "The setting",
+                   .required = true,
+                   .completes = Completes::kSetting},
                   {.name = "--value-file",
                    .value = &args->value.file,
                    .help = "Take the last value from this file's first line",
@@ -105,10 +111,12 @@ Subcommand GetConfigCommand() {
   const auto args = std::make_shared<SettingNames>();
   return {
       .name = "get",
-      .summary = "Values at --node, and where each comes from",
+      .summary = "Show the values on --node, and where each comes from",
+      .examples = {{"Show the memory settings", "config get 'maxmemory*'"}},
       .options = {{.name = "patterns",
                    .value = &args->names,
-                   .help = "Names or glob patterns. Default: what the cluster has set"}},
+                   .help = "Names or glob patterns. Default: what the cluster has set",
+                   .completes = Completes::kSetting}},
       .action = WithArguments(&GetConfig, args),
       .read_only = true,
   };
@@ -126,8 +134,12 @@ Subcommand ResetConfigCommand() {
   return {
       .name = "reset",
       .summary = "Let each node return to its own value",
-      .options =
-          {{.name = "names", .value = &args->names, .help = "The settings", .required = true}},
+      .examples = {{"Let the nodes' files set the limit again", "config reset maxmemory"}},
+      .options = {{.name = "names",
+                   .value = &args->names,
+                   .help = "The settings",
+                   .required = true,
+                   .completes = Completes::kSetting}},
       .action = WithArguments(&ResetConfig, args),
   };
 }
@@ -179,6 +191,7 @@ Subcommand ClearConfigCommand() {
   return {
       .name = "clear",
       .summary = "Remove all shared users and settings",
+      .examples = {{"Return to the nodes' files after a confirmation", "config clear"}},
       .options = {{.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&ClearConfig, args),
   };
@@ -189,13 +202,13 @@ Subcommand ClearConfigCommand() {
 std::vector<Subcommand> ConfigCommands() {
   return {{
       .name = "config",
-      .summary = "The settings of the whole cluster",
+      .summary = "Manage the settings of the whole cluster",
       .subcommands = {SetConfigCommand(),
                       GetConfigCommand(),
                       ResetConfigCommand(),
                       {.name = "diff",
-                       .summary =
-                           "Where nodes differ, and where each value comes from (exit code 1)",
+                       .summary = "Find settings in which the nodes differ (exit code 1)",
+                       .examples = {{"Compare all nodes", "config diff"}},
                        .action = &DiffConfig,
                        .read_only = true},
                       ClearConfigCommand()},

@@ -28,7 +28,8 @@ Subcommand UpCommand(const std::string& directory_help) {
   const auto args = std::make_shared<DevOptions>();
   return {
       .name = "up",
-      .summary = "Start it, or find it running",
+      .summary = "Start a trial cluster, or find it running",
+      .examples = {{"Start three shards with a replica each", "dev up --replicas 1"}},
       .options = {{.name = "--primaries",
                    .value = &args->primaries,
                    .help = "How many primaries",
@@ -40,6 +41,7 @@ Subcommand UpCommand(const std::string& directory_help) {
                   {.name = "--port",
                    .value = &args->port,
                    .help = "The first node's port; the others follow",
+                   .value_name = "PORT",
                    .shows_default = true},
                   {.name = "--dir",
                    .value = &args->directory,
@@ -52,6 +54,7 @@ Subcommand UpCommand(const std::string& directory_help) {
                   {.name = "--server-arg",
                    .value = &args->server_arguments,
                    .help = "Further argument for every node",
+                   .value_name = "ARG",
                    .one_value_each = true}},
       .action = WithArguments(&Up, args),
   };
@@ -71,7 +74,8 @@ Subcommand DownCommand(const std::string& directory_help) {
   const auto args = std::make_shared<DevOptions>();
   return {
       .name = "down",
-      .summary = "Stop it; its data stays",
+      .summary = "Stop the trial cluster, and keep its data",
+      .examples = {{"Stop it, and remove its data too", "dev down --wipe"}},
       .options = {{.name = "--dir",
                    .value = &args->directory,
                    .help = directory_help,
@@ -88,7 +92,7 @@ std::vector<Subcommand> DevCommands(const CliEnvironment& environment) {
       "Where its data is (default: " + DefaultDevDirectory(environment) + ")";
   return {{
       .name = "dev",
-      .summary = "A cluster on this machine, for trying things out",
+      .summary = "Run a trial cluster on this machine",
       .subcommands = {UpCommand(directory_help), DownCommand(directory_help)},
   }};
 }

@@ -49,9 +49,13 @@ Subcommand CheckRdbCommand() {
   const auto args = std::make_shared<CheckRdbArguments>();
   return {
       .name = "check-rdb",
-      .summary = "Whether an RDB file is in order",
-      .options =
-          {{.name = "file", .value = &args->file, .required = true, .completes = Completes::kFile}},
+      .summary = "Check an RDB file",
+      .examples = {{"Check a snapshot before you import it", "check-rdb dump.rdb"}},
+      .options = {{.name = "file",
+                   .value = &args->file,
+                   .help = "The RDB file",
+                   .required = true,
+                   .completes = Completes::kFile}},
       .action = WithArguments(&CheckRdb, args),
       .read_only = true,
   };
@@ -78,7 +82,9 @@ Subcommand CheckAofCommand() {
   const auto args = std::make_shared<CheckAofArguments>();
   return {
       .name = "check-aof",
-      .summary = "Whether append-only files are in order; mends them (no server may run)",
+      .summary = "Check or repair the append-only files of a stopped node",
+      .examples = {{"Cut off a damaged end",
+                    "check-aof appendonlydir/appendonly.aof.manifest --fix"}},
       .options = {{.name = "file",
                    .value = &args->file,
                    .help = "A manifest, for all that it names, or one file",
@@ -90,6 +96,7 @@ Subcommand CheckAofCommand() {
                   {.name = "--truncate-to-timestamp",
                    .value = &args->truncate_to,
                    .help = "Cut off what was noted to be later (Unix seconds)",
+                   .value_name = "TIME",
                    .excludes = "--fix"},
                   {.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&CheckAof, args),

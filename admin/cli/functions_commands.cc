@@ -117,7 +117,8 @@ Subcommand LoadLibraryCommand() {
   const auto args = std::make_shared<LoadLibraryArguments>();
   return {
       .name = "load",
-      .summary = "Make a file a library on every node",
+      .summary = "Load a library on every node",
+      .examples = {{"Deploy a new version", "functions load cart.lua --replace"}},
       .options = {{.name = "file",
                    .value = &args->file,
                    .help = "\"#!lua name=...\" and what follows",
@@ -160,6 +161,7 @@ Subcommand DeleteLibraryCommand() {
   return {
       .name = "delete",
       .summary = "Remove a library everywhere",
+      .examples = {{"Remove the library cart", "functions delete cart"}},
       .options = {{.name = "name", .value = &args->name, .help = "Its name", .required = true}},
       .action = WithArguments(&DeleteLibrary, args),
   };
@@ -180,15 +182,18 @@ int DiffLibraries(const Invocation& cli) {
 std::vector<Subcommand> FunctionsCommands() {
   return {{
       .name = "functions",
-      .summary = "The cluster's function libraries (FUNCTION, FCALL)",
+      .summary = "Manage the function libraries (FUNCTION, FCALL)",
       .subcommands = {LoadLibraryCommand(),
                       {.name = "list",
-                       .summary = "All libraries, with what --node has of them",
+                       .summary = "List the libraries, and their state on --node",
+                       .examples = {{"See what one node has loaded",
+                                     "functions list --node db2:7000"}},
                        .action = &ListLibraries,
                        .read_only = true},
                       DeleteLibraryCommand(),
                       {.name = "diff",
-                       .summary = "Where nodes have other libraries than the cluster (exit code 1)",
+                       .summary = "Find nodes whose libraries differ (exit code 1)",
+                       .examples = {{"Check a deployment", "functions diff"}},
                        .action = &DiffLibraries,
                        .read_only = true}},
   }};

@@ -14,19 +14,20 @@
 namespace slotmesh::admin {
 
 struct LiveArguments {
-  double interval_seconds = 1;
+  absl::Duration interval = absl::Seconds(1);
   int count = 0;  // 0: until interrupted.
 };
 
 inline std::vector<Option> LiveOptions(LiveArguments* args) {
   return {{.name = "--interval",
-           .value = &args->interval_seconds,
-           .help = "Seconds between two looks",
+           .value = &args->interval,
+           .help = "The time between two refreshes",
            .range = Option::Range{0.1, 3600},
            .shows_default = true},
-          {.name = "--count",
+          {.name = "--iterations",
            .value = &args->count,
-           .help = "Stop after so many looks (0: never)",
+           .help = "Stop after so many refreshes, instead of at q or Ctrl-C",
+           .old_name = "--count",
            .non_negative = true}};
 }
 

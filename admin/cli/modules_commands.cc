@@ -116,10 +116,12 @@ std::vector<Subcommand> ModulesCommands() {
                     .required = true};
   return {
       {.name = "modules",
-       .summary = "Which node has which module; exit code 1 where they differ",
+       .summary = "List the nodes' modules (exit code 1 if they differ)",
+       .examples = {{"Compare the nodes", "modules"}},
        .action = &ListModules,
        .subcommands = {{.name = "require",
                         .summary = "Give slots and promotions only to nodes that have a module",
+                        .examples = {{"Require the module bf", "modules require bf"}},
                         .options = {name,
                                     {.name = "--min-version",
                                      .value = &args->min_version,
@@ -128,6 +130,7 @@ std::vector<Subcommand> ModulesCommands() {
                         .action = WithArguments(&RequireModule, args)},
                        {.name = "release",
                         .summary = "Stop requiring a module",
+                        .examples = {{"Admit nodes without the module bf", "modules release bf"}},
                         .options = {name},
                         .action = WithArguments(&ReleaseModule, args)}},
        .read_only = true},

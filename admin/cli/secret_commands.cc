@@ -62,10 +62,12 @@ std::vector<Subcommand> SecretCommands() {
   const auto args = std::make_shared<RotateArguments>();
   return {{
       .name = "secret",
-      .summary = "The secret of the cluster's bus",
+      .summary = "Rotate the secret of the cluster's bus",
       .subcommands = {{
           .name = "rotate",
           .summary = "Change the secret while the cluster serves, or finish such a change",
+          .examples = {{"Change to the secret in a file",
+                        "secret rotate --new-secret-file new.secret"}},
           .options = {{.name = "--new-secret-file",
                        .value = &args->secret.file,
                        .help = "The new secret is this file's first line. Default: a random one",

@@ -22,7 +22,11 @@ struct UserArguments {
 };
 
 Option UserNameOption(UserArguments* args) {
-  return {.name = "name", .value = &args->name, .help = "The user", .required = true};
+  return {.name = "name",
+          .value = &args->name,
+          .help = "The user",
+          .required = true,
+          .completes = Completes::kUser};
 }
 
 int SetUser(const Invocation& cli, const UserArguments& args) {
@@ -45,6 +49,9 @@ Subcommand SetUserCommand() {
   return {
       .name = "set",
       .summary = "Create or change a user on every node",
+      .examples = {{"Create a user for an application",
+                    "users set app on '~app:*' +@all -@dangerous --ask-password"},
+                   {"Disable it", "users set app off"}},
       .options = {UserNameOption(args.get()),
                   {.name = "--new-password-file",
                    .value = &args->password.file,
@@ -96,11 +103,12 @@ int ResetUser(const Invocation& cli, const UserArguments& args) {
   return SendChange(cli, change);
 }
 
-Subcommand CommandOnUser(std::string name, std::string summary,
+Subcommand CommandOnUser(std::string name, std::string summary, Example example,
                          int (*run)(const Invocation&, const UserArguments&)) {
   const auto args = std::make_shared<UserArguments>();
   return {.name = std::move(name),
           .summary = std::move(summary),
+          .examples = {std::move(example)},
           .options = {UserNameOption(args.get())},
           .action = WithArguments(run, args)};
 }
@@ -125,6 +133,7 @@ Subcommand ImportUsersCommand() {
   return {
       .name = "import",
       .summary = "Set all users of an ACL file on every node, and keep the others",
+      .examples = {{"Share the users of a file", "users import users.acl"}},
       .options = {{.name = "file",
                    .value = &args->file,
                    .help = "Lines as in an aclfile, or as ACL LIST prints them",
@@ -139,18 +148,19 @@ Subcommand ImportUsersCommand() {
 std::vector<Subcommand> UsersCommands() {
   return {{
       .name = "users",
-      .summary = "The users of the whole cluster",
+      .summary = "Manage the users of the whole cluster",
       .subcommands = {SetUserCommand(),
                       {.name = "list",
-                       .summary = "All users of --node, without their passwords",
+                       .summary = "List the users of --node, without their passwords",
+                       .examples = {{"See each user's rules", "users list"}},
                        .action = &ListUsers,
                        .read_only = true},
                       CommandOnUser("delete",
                                     "Remove a user and close its connections on every node",
-                                    &DeleteUser),
-                      CommandOnUser("reset",
-                                    "Let each node return to its own user of that name, or to none",
-                                    &ResetUser),
+                                    {"Remove the user app", "users delete app"}, &DeleteUser),
+                      CommandOnUser(
+                          "reset", "Let each node return to its own user of that name, or to none",
+                          {"Let the ACL files define app again", "users reset app"}, &ResetUser),
                       ImportUsersCommand()},
   }};
 }

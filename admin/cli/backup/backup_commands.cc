@@ -409,6 +409,7 @@ Option TargetOption(const char* name, BackupArguments* args) {
   return {.name = name,
           .value = &args->unpack.repository.store.target,
           .help = kTargetHelp,
+          .value_name = "REPOSITORY",
           .required = true,
           .completes = Completes::kDirectory};
 }
@@ -419,7 +420,8 @@ Subcommand BackupNowCommand() {
       TargetOption("--to", args.get()),
       {.name = "--rate-limit",
        .value = &args->rate_limit,
-       .help = "Bytes per second, such as 50mb"},
+       .help = "Bytes per second, such as 50mb",
+       .value_name = "SIZE"},
       {.name = "--from-primaries", .value = &args->from_primaries, .help = "Read from no replica"},
       {.name = "--new-source",
        .value = &args->new_source,
@@ -427,6 +429,7 @@ Subcommand BackupNowCommand() {
   AddRepositoryOptions(&args->unpack.repository, &options);
   return {.name = "now",
           .summary = "Take a full backup, through this machine",
+          .examples = {{"Back up into a local folder", "backup now --to /var/backups/slotmesh"}},
           .options = std::move(options),
           .action = WithArguments(&BackUpNow, args)};
 }
@@ -437,17 +440,22 @@ Subcommand BackupStartCommand() {
       TargetOption("--to", args.get()),
       {.name = "--base-every",
        .value = &args->base_every,
-       .help = "Time between the snapshots of a shard (24h at first)"},
+       .help = "Time between the snapshots of a shard (24h at first)",
+       .value_name = "DURATION"},
       {.name = "--keep",
        .value = &args->keep,
-       .help = "How long a moment stays restorable (7d at first)"},
+       .help = "How long a moment stays restorable (7d at first)",
+       .value_name = "DURATION"},
       {.name = "--rate-limit",
        .value = &args->rate_limit,
-       .help = "Bytes per second for the upload of a shard's snapshot, such as 50mb"},
+       .help = "Bytes per second for the upload of a shard's snapshot, such as 50mb",
+       .value_name = "SIZE"},
       {.name = "--yes", .value = &args->yes, .help = "Do not ask before shortening --keep"}};
   AddRepositoryOptions(&args->unpack.repository, &options);
   return {.name = "start",
-          .summary = "Let the nodes record each write. Folders and files are those of the nodes",
+          .summary = "Start the continuous backup. Paths are those of the nodes",
+          .examples = {{"Keep each moment of two weeks restorable",
+                        "backup start --to s3://backups/prod --keep 14d"}},
           .options = std::move(options),
           .action = WithArguments(&StartRecording, args)};
 }
@@ -455,6 +463,7 @@ Subcommand BackupStartCommand() {
 Subcommand BackupBaseCommand() {
   return {.name = "base",
           .summary = "Add a new snapshot of each shard to the continuous backup",
+          .examples = {{"Shorten the replay of later restores", "backup base"}},
           .action = &TakeBases};
 }
 
@@ -462,6 +471,7 @@ Subcommand BackupStopCommand() {
   const auto args = std::make_shared<BackupArguments>();
   return {.name = "stop",
           .summary = "End the continuous backup",
+          .examples = {{"Stop recording, and keep what is stored", "backup stop"}},
           .options = {{.name = "--accept-data-loss",
                        .value = &args->accept_data_loss,
                        .help = "Also if the repository fails, and lacks the last writes"}},
@@ -473,7 +483,8 @@ Subcommand BackupListCommand() {
   std::vector<Option> options = {TargetOption("target", args.get())};
   AddRepositoryOptions(&args->unpack.repository, &options);
   return {.name = "list",
-          .summary = "The moments that can be restored, and the gaps",
+          .summary = "List the moments that can be restored, and the gaps",
+          .examples = {{"Look into a bucket", "backup list s3://backups/prod"}},
           .options = std::move(options),
           .action = WithArguments(&ListBackups, args),
           .read_only = true};
@@ -488,6 +499,8 @@ Subcommand BackupVerifyCommand() {
   AddUnpackOptions(&args->unpack, &options);
   return {.name = "verify",
           .summary = "Check that all objects are there and intact",
+          .examples = {{"Rehearse a restore on this machine",
+                        "backup verify s3://backups/prod --deep"}},
           .options = std::move(options),
           .action = WithArguments(&VerifyTarget, args),
           .read_only = true};
@@ -497,7 +510,7 @@ Subcommand BackupVerifyCommand() {
 
 std::vector<Subcommand> BackupCommands() {
   return {{.name = "backup",
-           .summary = "Full and continuous backups",
+           .summary = "Take, list and verify full and continuous backups",
            .subcommands = {BackupNowCommand(), BackupStartCommand(), BackupBaseCommand(),
                            BackupStopCommand(), BackupListCommand(), BackupVerifyCommand()}}};
 }

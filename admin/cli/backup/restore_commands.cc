@@ -248,10 +248,12 @@ std::vector<Option> RestoreChoiceOptions(RestoreArguments* args) {
           {.name = "--at",
            .value = &args->at,
            .help = "The moment, such as 2026-01-31T12:00:00Z or '10m ago'",
+           .value_name = "TIME",
            .shows_default = true},
           {.name = "--match",
            .value = &choice.patterns,
            .help = "Only keys that match this glob pattern; repeatable",
+           .value_name = "PATTERN",
            .one_value_each = true},
           {.name = "--database",
            .value = &args->database,
@@ -259,10 +261,12 @@ std::vector<Option> RestoreChoiceOptions(RestoreArguments* args) {
            .non_negative = true},
           {.name = "--database-user",
            .value = &choice.user,
-           .help = "Only whole databases of this user"},
+           .help = "Only whole databases of this user",
+           .completes = Completes::kUser},
           {.name = "--slots",
            .value = &args->slots,
-           .help = "Only keys of these hash slots, such as 0-5460,7000"},
+           .help = "Only keys of these hash slots, such as 0-5460,7000",
+           .value_name = "SLOTS"},
           {.name = "--only",
            .value = &args->only,
            .help = "Only this kind of database",
@@ -307,10 +311,14 @@ std::vector<Subcommand> RestoreCommands() {
                    .needs = "--to-rdb",
                    .choices = {"valkey", "redis"}}});
   AddUnpackOptions(&args->unpack, &options);
-  return {{.name = "restore",
-           .summary = "Bring back a backup or RDB files, or some of their keys",
-           .options = std::move(options),
-           .action = WithArguments(&RunRestore, args)}};
+  return {
+      {.name = "restore",
+       .summary = "Restore a backup or RDB files, or some of their keys",
+       .examples = {{"Fill an empty cluster with the latest state", "restore s3://backups/prod"},
+                    {"Bring back some keys as they were ten minutes ago",
+                     "restore s3://backups/prod --at '10m ago' --match 'cart:*' --replace"}},
+       .options = std::move(options),
+       .action = WithArguments(&RunRestore, args)}};
 }
 
 }  // namespace slotmesh::admin

@@ -52,10 +52,12 @@ std::vector<Option> NameOptions(DatabaseArguments* args) {
 void AddLimitOptions(DatabaseArguments* args, std::vector<Option>* options) {
   options->push_back({.name = "--maxmemory",
                       .value = &args->maxmemory,
-                      .help = "Its memory limit, such as 2gb; 0 for none"});
+                      .help = "Its memory limit, such as 2gb; 0 for none",
+                      .value_name = "SIZE"});
   options->push_back({.name = "--maxmemory-policy",
                       .value = &args->policy,
-                      .help = "Such as noeviction or allkeys-lru; 'node' for the node's policy"});
+                      .help = "Such as noeviction or allkeys-lru; 'node' for the node's policy",
+                      .value_name = "POLICY"});
   options->push_back({.name = "--isolated",
                       .value = &args->isolated,
                       .help = "Give the user its own channels, scripts, libraries and tracking"});
@@ -168,6 +170,8 @@ Subcommand CreateDatabaseCommand() {
   AddLimitOptions(args.get(), &options);
   return {.name = "create",
           .summary = "Create an empty database",
+          .examples = {{"Create a cache with its own limit",
+                        "database create 1 --maxmemory 2gb --maxmemory-policy allkeys-lru"}},
           .options = std::move(options),
           .action = WithArguments(&CreateDatabase, args)};
 }
@@ -205,6 +209,7 @@ Subcommand MoveDatabaseCommand() {
                      .completes = Completes::kMember});
   return {.name = "move",
           .summary = "Move a database to another shard while clients use it",
+          .examples = {{"Move database 1 to the shard of db2", "database move 1 --to db2:7000"}},
           .options = std::move(options),
           .action = WithArguments(&MoveDatabase, args)};
 }
@@ -230,7 +235,8 @@ Subcommand LimitDatabaseCommand() {
   std::vector<Option> options = NameOptions(args.get());
   AddLimitOptions(args.get(), &options);
   return {.name = "set",
-          .summary = "Change a database's memory limit or eviction policy, or isolate its user",
+          .summary = "Change a database's limit or policy, or isolate its user",
+          .examples = {{"Raise a limit", "database set 1 --maxmemory 4gb"}},
           .options = std::move(options),
           .action = WithArguments(&LimitDatabase, args)};
 }
@@ -280,6 +286,7 @@ Subcommand DeleteDatabaseCommand() {
   options.push_back({.name = "--yes", .value = &args->yes, .help = "Do not ask"});
   return {.name = "delete",
           .summary = "Delete a database and its keys",
+          .examples = {{"Delete database 1 after a confirmation", "database delete 1"}},
           .options = std::move(options),
           .action = WithArguments(&DeleteDatabase, args)};
 }
@@ -302,6 +309,7 @@ Subcommand ShareDatabasesCommand() {
   const auto args = std::make_shared<DatabaseArguments>();
   return {.name = "share",
           .summary = "End a user's isolation, and show it the shared databases if it has none",
+          .examples = {{"End the isolation of the user app", "database share --user app"}},
           .options = {{.name = "--user",
                        .value = &args->user,
                        .help = "The ACL user (a --user for the login goes before 'database')",
@@ -314,10 +322,11 @@ Subcommand ShareDatabasesCommand() {
 std::vector<Subcommand> DatabaseCommands() {
   return {{
       .name = "database",
-      .summary = "Whole databases, which clients of the single port use",
+      .summary = "Manage the whole databases of the single port",
       .subcommands = {CreateDatabaseCommand(),
                       {.name = "list",
-                       .summary = "All databases, with their nodes, sizes and limits",
+                       .summary = "List the databases with their nodes, sizes and limits",
+                       .examples = {{"See where each database is", "database list"}},
                        .action = &ShowDatabases,
                        .read_only = true},
                       MoveDatabaseCommand(),

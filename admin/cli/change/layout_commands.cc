@@ -50,12 +50,15 @@ Subcommand CreateCommand() {
   const auto args = std::make_shared<CreateArguments>();
   return {
       .name = "create",
-      .summary =
-          "Form a cluster of fresh nodes, or of one that has an old server's data and fresh ones",
+      .summary = "Form a cluster of fresh nodes, of which one may have data",
+      .examples = {{"Form three shards", "create db1:7000 db2:7000 db3:7000"},
+                   {"Give each shard a replica",
+                    "create a:7000 b:7000 c:7000 d:7000 e:7000 f:7000 --replicas 1"}},
       .options = {{.name = "nodes",
                    .value = &args->nodes,
                    .help = "HOST:PORT of each node",
-                   .required = true},
+                   .required = true,
+                   .completes = Completes::kAddress},
                   {.name = "--replicas",
                    .value = &args->replicas,
                    .help = "Replicas for each primary",
@@ -101,10 +104,13 @@ Subcommand AddNodeCommand() {
   return {
       .name = "add-node",
       .summary = "Join a fresh node to the cluster",
+      .examples = {{"Add a primary, which gets its slots from a rebalance", "add-node db4:7000"},
+                   {"Add a replica", "add-node db5:7000 --replica-of db4:7000"}},
       .options = {{.name = "new",
                    .value = &args->node,
                    .help = "HOST:PORT of the new node",
-                   .required = true},
+                   .required = true,
+                   .completes = Completes::kAddress},
                   {.name = "--replica-of",
                    .value = &args->replica_of,
                    .help = "A member of the shard that it becomes a replica of (else: a primary)",
@@ -162,7 +168,9 @@ Subcommand ReshardCommand() {
   const auto args = std::make_shared<ReshardArguments>();
   return {
       .name = "reshard",
-      .summary = "Move slots to a node while clients go on",
+      .summary = "Move slots to a node while it serves clients",
+      .examples = {{"Move 1000 slots between two nodes",
+                    "reshard --from db1:7000 --to db4:7000 --slots 1000"}},
       .options = {{.name = "--to",
                    .value = &args->to,
                    .help = "The node that gets them",
@@ -260,7 +268,9 @@ Subcommand RebalanceCommand() {
   const auto args = std::make_shared<RebalanceArguments>();
   return {
       .name = "rebalance",
-      .summary = "Even out the slots, the memory or the CPU time of the shards",
+      .summary = "Even out the shards' slots, memory or CPU time",
+      .examples = {{"Show the plan that evens out the memory", "rebalance --by memory --dry-run"},
+                   {"Give one node a double share of the slots", "rebalance --weight db4:7000=2"}},
       .options = {{.name = "--by",
                    .value = &args->by,
                    .help = "What to even out. With whole databases, slots also weighs their bytes",
@@ -269,12 +279,14 @@ Subcommand RebalanceCommand() {
                   {.name = "--weight",
                    .value = &args->weights,
                    .help = "NODE=WEIGHT; 1 where none is given, 0 empties a node",
+                   .value_name = "MEMBER=WEIGHT",
                    .comma_separated = true,
                    .completes = Completes::kMember},
                   {.name = "--threshold",
                    .value = &args->threshold_percent,
                    .help = "Do nothing if no node is off by more percent (default: 2, and 5 for "
                            "memory and cpu)",
+                   .value_name = "PERCENT",
                    .range = Option::Range{0, 100}},
                   {.name = "--dry-run", .value = &args->dry_run, .help = "Show the plan only"}},
       .action = WithArguments(&Rebalance, args),

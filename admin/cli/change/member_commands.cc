@@ -54,6 +54,7 @@ Subcommand DrainCommand() {
   return {
       .name = "drain",
       .summary = "Move a node's slots and databases to the other shards",
+      .examples = {{"Empty a node, and keep it as a member", "drain db4:7000"}},
       .options = {{.name = "member",
                    .value = &args->member,
                    .help = "The node",
@@ -85,7 +86,8 @@ Subcommand RemoveNodeCommand() {
   const auto args = std::make_shared<RemoveNodeArguments>();
   return {
       .name = "remove-node",
-      .summary = "Take a member out of the cluster, its slots moved to the others first",
+      .summary = "Drain a member, and take it out of the cluster",
+      .examples = {{"Shrink the cluster", "remove-node db4:7000"}},
       .options = {{.name = "member",
                    .value = &args->member,
                    .help = "The member",
@@ -160,7 +162,8 @@ Subcommand ReplaceNodeCommand() {
   const auto args = std::make_shared<ReplaceNodeArguments>();
   return {
       .name = "replace-node",
-      .summary = "Put a fresh node in a member's place, with its data and its slots",
+      .summary = "Give a member's role and data to a fresh node",
+      .examples = {{"Move from db2 to db5", "replace-node db2:7000 db5:7000"}},
       .options = {{.name = "member",
                    .value = &args->member,
                    .help = "The member that goes",
@@ -169,7 +172,8 @@ Subcommand ReplaceNodeCommand() {
                   {.name = "new",
                    .value = &args->new_address,
                    .help = "HOST:PORT of the new node",
-                   .required = true},
+                   .required = true,
+                   .completes = Completes::kAddress},
                   {.name = "--accept-data-loss",
                    .value = &args->accept_data_loss,
                    .help = "Remove the keys that the new node holds"}},
@@ -239,7 +243,9 @@ Subcommand FailoverCommand() {
   const auto args = std::make_shared<FailoverArguments>();
   return {
       .name = "failover",
-      .summary = "Make a replica its shard's primary, without losing a write",
+      .summary = "Make a replica the primary, without losing a write",
+      .examples = {{"Make sure that db1 is a replica before its maintenance",
+                    "failover db1:7000 --step-down"}},
       .options = {{.name = "member",
                    .value = &args->member,
                    .help = "The replica, or the primary that makes way",
@@ -284,7 +290,7 @@ struct RollingRestartArguments {
   std::string command;  // Empty: each node restarts itself.
   bool allow_gaps = false;
   bool accept_data_loss = false;
-  double seconds_per_node = 600;
+  absl::Duration node_timeout = absl::Minutes(10);
 };
 
 int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
@@ -321,10 +327,9 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
     (cli.json ? cli.environment.err : cli.environment.out)(line + "\n");
   };
   const absl::Time start = cli.environment.now();
-  const auto restarted =
-      RestartAll(environment, {.allow_gaps = args.allow_gaps,
-                               .accept_data_loss = args.accept_data_loss,
-                               .timeout_per_node = absl::Seconds(args.seconds_per_node)});
+  const auto restarted = RestartAll(environment, {.allow_gaps = args.allow_gaps,
+                                                  .accept_data_loss = args.accept_data_loss,
+                                                  .timeout_per_node = args.node_timeout});
   if (!restarted.ok()) return cli.Fail(restarted.status());
   const double seconds = absl::ToDoubleSeconds(cli.environment.now() - start);
   cli.environment.out(cli.json
@@ -337,12 +342,16 @@ Subcommand RollingRestartCommand() {
   const auto args = std::make_shared<RollingRestartArguments>();
   return {
       .name = "rolling-restart",
-      .summary = "Restart all nodes, one by one, while clients go on",
+      .summary = "Restart all nodes, one at a time",
+      .examples = {{"Let each node restart itself", "rolling-restart"},
+                   {"Restart them through a script of yours",
+                    "rolling-restart --command './restart.sh {host} {port}'"}},
       .options =
           {{.name = "--command",
             .value = &args->command,
             .help =
-                "Shell command that restarts {host}:{port} ({id}); else the node does it itself"},
+                "Shell command that restarts {host}:{port} ({id}); else the node does it itself",
+            .value_name = "COMMAND"},
            {.name = "--allow-gaps",
             .value = &args->allow_gaps,
             .help = "Also primaries without a replica, whose slots nobody serves meanwhile"},
@@ -350,9 +359,9 @@ Subcommand RollingRestartCommand() {
             .value = &args->accept_data_loss,
             .help = "Also such primaries without persistence, which lose their keys"},
            {.name = "--node-timeout",
-            .value = &args->seconds_per_node,
-            .help = "Seconds to wait for each node's turn, and for its return",
-            .range = Option::Range{1, 1e6},
+            .value = &args->node_timeout,
+            .help = "How long to wait for each node's turn, and for its return",
+            .range = Option::Range{1, 14 * 86'400},
             .shows_default = true}},
       .action = WithArguments(&RollingRestart, args),
   };

@@ -29,7 +29,7 @@ Option ServiceAccountOption(std::string* folder) {
 struct PodStopArguments {
   std::string pod;
   std::string service_account = kServiceAccountFolder;
-  double linger_seconds = 5;
+  absl::Duration linger = absl::Seconds(5);
 };
 
 absl::StatusOr<bool> ScaleDown(AdminClient& client, uint32_t ordinal_limit) {
@@ -73,7 +73,7 @@ int PodStop(const Invocation& cli, const PodStopArguments& args) {
       .now = cli.environment.now,
       .sleep = cli.environment.sleep};
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    const auto result = PrepareToStop(*ordinal, absl::Seconds(args.linger_seconds), environment);
+    const auto result = PrepareToStop(*ordinal, args.linger, environment);
     if (!result.ok()) return result.status();
     wire::Progress done;
     done.set_phase("done");
@@ -88,13 +88,16 @@ Subcommand PodStopCommand() {
   const auto args = std::make_shared<PodStopArguments>();
   return {
       .name = "pod-stop",
-      .summary = "A Kubernetes stop hook: hand over, or leave the cluster in a scale-down",
-      .options = {{.name = "--pod", .value = &args->pod, .help = "The pod's name (or HOSTNAME)"},
+      .summary = "Hand over before a pod stops, or leave in a scale-down",
+      .examples = {{"Run as a preStop hook", "pod-stop --linger 10s"}},
+      .options = {{.name = "--pod",
+                   .value = &args->pod,
+                   .help = "The pod's name (or HOSTNAME)",
+                   .value_name = "NAME"},
                   ServiceAccountOption(&args->service_account),
                   {.name = "--linger",
-                   .value = &args->linger_seconds,
-                   .help = "Seconds for which a member that stays still redirects clients",
-                   .non_negative = true,
+                   .value = &args->linger,
+                   .help = "How long a member that stays still redirects clients",
                    .shows_default = true}},
       .action = WithArguments(&PodStop, args),
   };
@@ -127,6 +130,7 @@ Subcommand PodZoneCommand() {
   return {
       .name = "pod-zone",
       .summary = "Print the availability-zone directive for a Kubernetes node",
+      .examples = {{"Look up the zone of worker-1", "pod-zone worker-1"}},
       .options = {{.name = "machine",
                    .value = &args->node,
                    .help = "The Kubernetes node, as in the pod's spec.nodeName",

@@ -83,7 +83,8 @@ Subcommand RecoverQuorumCommand() {
   const auto args = std::make_shared<RecoverQuorumArguments>();
   return {
       .name = "recover-quorum",
-      .summary = "Let the survivors decide alone, when a majority of the voters is lost for good",
+      .summary = "Continue after a majority of the voters is lost for good",
+      .examples = {{"Recover through a survivor", "recover-quorum --node db1:7000"}},
       .options = {{.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&RecoverQuorum, args),
   };

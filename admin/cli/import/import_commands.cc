@@ -156,12 +156,17 @@ void AddOtherServerOptions(const std::string& role, ImportArguments* args,
       options->end(),
       {{.name = "--rate-limit",
         .value = &args->rate_limit,
-        .help = "Bytes per second, such as 50mb"},
-       {.name = prefix + "-user", .value = &server.login.user, .help = "User there"},
+        .help = "Bytes per second, such as 50mb",
+        .value_name = "SIZE"},
+       {.name = prefix + "-user",
+        .value = &server.login.user,
+        .help = "User there",
+        .value_name = "USER"},
        {.name = prefix + "-password",
         .value = &server.login.password,
-        .help = absl::StrCat("Password there (or SLOTMESH_", absl::AsciiStrToUpper(role),
-                             "_PASSWORD)")},
+        .help =
+            absl::StrCat("Password there (or SLOTMESH_", absl::AsciiStrToUpper(role), "_PASSWORD)"),
+        .value_name = "PASSWORD"},
        {.name = prefix + "-tls", .value = &server.tls, .help = "That server speaks TLS"},
        {.name = prefix + "-tls-ca",
         .value = &server.tls_ca_file,
@@ -181,7 +186,10 @@ Subcommand ImportCommand() {
   AddCopyFlags(&args->options, &options);
   AddOtherServerOptions("source", args.get(), &options);
   return {.name = "import",
-          .summary = "Copy in an RDB file, or a running Redis or Valkey with what changes",
+          .summary = "Copy keys in from an RDB file or a running Redis or Valkey",
+          .examples = {{"Copy a server, and follow its changes until Ctrl-C",
+                        "import old:6379 --verify"},
+                       {"Load a file", "import dump.rdb"}},
           .options = std::move(options),
           .action = WithArguments(&RunCopy, args)};
 }
@@ -197,7 +205,8 @@ Subcommand ExportCommand() {
   AddCopyFlags(&args->options, &options);
   AddOtherServerOptions("target", args.get(), &options);
   return {.name = "export",
-          .summary = "Copy the keys out to a running Redis or Valkey, with what changes",
+          .summary = "Copy the keys out to a running Redis or Valkey",
+          .examples = {{"Copy once, without following changes", "export other:6379 --once"}},
           .options = std::move(options),
           .action = WithArguments(&RunCopy, args)};
 }
@@ -211,7 +220,8 @@ Subcommand CompareCommand() {
                                   .required = true}};
   AddOtherServerOptions("source", args.get(), &options);
   return {.name = "compare",
-          .summary = "Compare the keys and libraries with those of a Redis or Valkey",
+          .summary = "Compare the keys and libraries with a Redis or Valkey",
+          .examples = {{"Check a copy at a limited rate", "compare old:6379 --rate-limit 50mb"}},
           .options = std::move(options),
           .action = WithArguments(&RunCompare, args),
           .read_only = true};

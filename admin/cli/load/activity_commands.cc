@@ -116,7 +116,7 @@ int Clients(const Invocation& cli, const ListArguments& args) {
                HumanTime(absl::Seconds(row.idle_seconds)), HumanBytes(row.memory_bytes),
                HumanCount(static_cast<double>(row.commands)), row.command, row.flags});
   }
-  // The column of --sort stays.
+  // The column of --by stays.
   std::vector<std::string> dispensable = {"FLAGS", "AGE", "IDLE", "LAST", "USER", "CMDS", "MEMORY"};
   std::erase(dispensable, args.sort == "commands" ? "CMDS" : absl::AsciiStrToUpper(args.sort));
   return ports.Finish(absl::StrCat(table.Render(cli.environment.width, dispensable), "\n",
@@ -124,15 +124,18 @@ int Clients(const Invocation& cli, const ListArguments& args) {
                       {{"clients", JsonOf(rows)}, {"total", total}});
 }
 
-Subcommand ListCommand(const std::string& name, const std::string& summary,
+Subcommand ListCommand(const std::string& name, const std::string& summary, const Example& example,
                        int (*run)(const Invocation&, const ListArguments&),
                        const std::vector<std::string>& orders) {
   const auto args = std::make_shared<ListArguments>(ListArguments{orders.front()});
   return {.name = name,
           .summary = summary,
-          .options = {{.name = "--sort",
+          .examples = {example},
+          .options = {{.name = "--by",
                        .value = &args->sort,
-                       .help = "The order, with the greatest first",
+                       .help = "Sort by",
+                       .value_name = "MEASURE",
+                       .old_name = "--sort",
                        .shows_default = true,
                        .choices = orders},
                       RowsOption(&args->count, kListedRowsMax)},
@@ -188,10 +191,12 @@ int Events(const Invocation& cli, const EventsArguments& args) {
 Subcommand EventsCommand() {
   const auto args = std::make_shared<EventsArguments>();
   return {.name = "events",
-          .summary = "Failovers, moves, joins, removals, and changes of users and settings",
+          .summary = "List what happened in the cluster, and who caused it",
+          .examples = {{"Show the last five failovers", "events --kind failover --count 5"}},
           .options = {{.name = "--kind",
                        .value = &args->kind,
                        .help = "Only events of this kind",
+                       .value_name = "KIND",
                        .choices = {"failover", "move", "join", "removal", "role", "restart", "user",
                                    "setting"}},
                       RowsOption(&args->count, EventHistory::kEventsMax)},
@@ -202,8 +207,11 @@ Subcommand EventsCommand() {
 }  // namespace
 
 std::vector<Subcommand> ActivityCommands() {
-  return {ListCommand("slowlog", "The slow commands of all nodes", &SlowLog, {"time", "duration"}),
-          ListCommand("clients", "The clients of all nodes", &Clients,
+  return {ListCommand("slowlog", "List the slow commands of all nodes",
+                      {"Show the ten slowest", "slowlog --by duration --count 10"}, &SlowLog,
+                      {"time", "duration"}),
+          ListCommand("clients", "List the clients of all nodes",
+                      {"Find forgotten connections", "clients --by idle"}, &Clients,
                       {"memory", "commands", "age", "idle"}),
           EventsCommand()};
 }

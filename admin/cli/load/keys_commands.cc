@@ -28,8 +28,8 @@ struct KeysArguments {
   int count = 20;
   int samples = 100'000;
   int max_load = 10;
-  int seconds = 10;
-  std::string sort = "requests";
+  absl::Duration duration = absl::Seconds(10);
+  std::string sort;
   std::string separators = ":";
   int depth = 1;
 };
@@ -160,7 +160,9 @@ void CountEveryRequest(const Invocation& cli, int seconds, MemberPorts& ports) {
 }
 
 int HotKeys(const Invocation& cli, const KeysArguments& args, MemberPorts& ports) {
-  if (args.exact) CountEveryRequest(cli, args.seconds, ports);
+  // The nodes count for whole seconds.
+  const int seconds = static_cast<int>(absl::ToInt64Seconds(args.duration));
+  if (args.exact) CountEveryRequest(cli, seconds, ports);
   std::vector<KeyReport> reports(ports.members().size());
   ports.ForEach([&](MemberPorts::Member& member, size_t i) {
     return member.AskFor({"HOTKEYS", absl::StrCat(args.count)}, &reports[i]);
@@ -181,28 +183,29 @@ int HotKeys(const Invocation& cli, const KeysArguments& args, MemberPorts& ports
                SlotCell(row, ports), row.node});
   }
   const std::string basis =
-      args.exact ? absl::StrCat("This is from all requests of ", args.seconds, " s.\n")
+      args.exact ? absl::StrCat("This is from all requests of ", seconds, " s.\n")
                  : "This is from a sample of the last minute's requests. --exact counts all.\n";
   return ports.Finish(absl::StrCat(table.Render(cli.environment.width, {"SLOT"}), "\n", basis),
                       {{"keys", JsonOf(rows)}, {"exact", args.exact}});
 }
 
 int Keys(const Invocation& cli, const KeysArguments& args) {
-  if (static_cast<int>(args.big) + static_cast<int>(args.hot) + static_cast<int>(args.by_prefix) !=
-      1)
-    return cli.Fail(absl::InvalidArgumentError("give one of --big, --hot and --by-prefix"));
+  const bool big = args.big || (args.sort == "memory" && !args.by_prefix);
+  const bool hot = args.hot || args.sort == "requests" || args.sort == "cpu";
+  if (static_cast<int>(big) + static_cast<int>(hot) + static_cast<int>(args.by_prefix) != 1)
+    return cli.Fail(
+        absl::InvalidArgumentError("give one of --big, --hot and --by-prefix, or --by alone"));
   if (args.separators.empty() || args.separators.size() > kReportedTextBytesMax)
     return cli.Fail(absl::InvalidArgumentError("--separators needs 1 to 256 characters"));
-  MemberPorts ports(cli,
-                    args.hot ? MemberPorts::Choice::kAll : MemberPorts::Choice::kPrimariesWithData);
+  MemberPorts ports(cli, hot ? MemberPorts::Choice::kAll : MemberPorts::Choice::kPrimariesWithData);
   if (absl::Status found = ports.Find(); !found.ok()) return cli.Fail(found);
-  return args.hot ? HotKeys(cli, args, ports) : KeysBySize(cli, args, ports);
+  return hot ? HotKeys(cli, args, ports) : KeysBySize(cli, args, ports);
 }
 
 std::vector<Option> KeysOptions(KeysArguments* args) {
   return {
-      {.name = "--big", .value = &args->big, .help = "The keys with most memory"},
-      {.name = "--hot", .value = &args->hot, .help = "The keys with most requests"},
+      {.name = "--big", .value = &args->big, .help = "The same as --by memory"},
+      {.name = "--hot", .value = &args->hot, .help = "The same as --by requests"},
       {.name = "--by-prefix", .value = &args->by_prefix, .help = "The prefixes with most memory"},
       {.name = "--exact",
        .value = &args->exact,
@@ -217,24 +220,27 @@ std::vector<Option> KeysOptions(KeysArguments* args) {
       {.name = "--max-load",
        .value = &args->max_load,
        .help = "Percent of a node's time that looking at its keys may take",
+       .value_name = "PERCENT",
        .range = Option::Range{1, 100},
        .shows_default = true,
        .excludes = "--hot"},
-      {.name = "--seconds",
-       .value = &args->seconds,
+      {.name = "--duration",
+       .value = &args->duration,
        .help = "How long --hot --exact counts",
+       .old_name = "--seconds",
        .range = Option::Range{1, 55},
        .shows_default = true,
        .needs = "--exact"},
-      {.name = "--sort",
+      {.name = "--by",
        .value = &args->sort,
-       .help = "The order of the hot keys",
-       .shows_default = true,
-       .needs = "--hot",
-       .choices = {"requests", "cpu"}},
+       .help = "List the keys with most",
+       .value_name = "MEASURE",
+       .old_name = "--sort",
+       .choices = {"memory", "requests", "cpu"}},
       {.name = "--separators",
        .value = &args->separators,
        .help = "The characters that end a part of a prefix",
+       .value_name = "CHARS",
        .shows_default = true,
        .needs = "--by-prefix"},
       {.name = "--depth",
@@ -249,11 +255,16 @@ std::vector<Option> KeysOptions(KeysArguments* args) {
 
 std::vector<Subcommand> KeysCommands() {
   const auto args = std::make_shared<KeysArguments>();
-  return {{.name = "keys",
-           .summary = "The biggest keys, the hottest keys, or the memory by prefix",
-           .options = KeysOptions(args.get()),
-           .action = WithArguments(&Keys, args),
-           .read_only = true}};
+  return {
+      {.name = "keys",
+       .summary = "Find big keys, hot keys, or the memory by prefix",
+       .examples = {{"Find the biggest keys", "keys --big"},
+                    {"Count every request for half a minute", "keys --hot --exact --duration 30s"},
+                    {"Add up the memory of prefixes such as app:cart:",
+                     "keys --by-prefix --depth 2"}},
+       .options = KeysOptions(args.get()),
+       .action = WithArguments(&Keys, args),
+       .read_only = true}};
 }
 
 }  // namespace slotmesh::admin

@@ -126,7 +126,7 @@ void ShowTop(const Invocation& cli, const TopArguments& args, MemberPorts& ports
 int Top(const Invocation& cli, const TopArguments& args) {
   MemberPorts ports(cli, MemberPorts::Choice::kAll);
   ports.LimitWait(absl::Seconds(2));  // A member that hangs must not freeze the display.
-  for (int64_t look = 0;; cli.environment.sleep(absl::Seconds(args.live.interval_seconds))) {
+  for (int64_t look = 0;; cli.environment.sleep(args.live.interval)) {
     // Once it runs, it continues with the known members if the named one is away.
     if (absl::Status found = ports.Find(); !found.ok() && look == 0) return cli.Fail(found);
     const std::vector<TopRow> rows = GatherTopRows(ports, args, look == 0);
@@ -140,16 +140,20 @@ int Top(const Invocation& cli, const TopArguments& args) {
 Subcommand TopCommand() {
   const auto args = std::make_shared<TopArguments>();
   std::vector<Option> options = LiveOptions(&args->live);
-  options.push_back({.name = "--sort",
+  options.push_back({.name = "--by",
                      .value = &args->sort,
-                     .help = "The order of the rows",
+                     .help = "Sort by",
+                     .value_name = "MEASURE",
+                     .old_name = "--sort",
                      .shows_default = true,
                      .choices = {"address", "requests", "latency", "cpu", "memory"}});
   options.push_back({.name = "--nodes",
                      .value = &args->nodes,
                      .help = "A row for each node instead of each shard"});
   return {.name = "top",
-          .summary = "Requests, latency, memory, hit rate and network by shard, live",
+          .summary = "Show requests, latency, CPU and memory by shard, live",
+          .examples = {{"Put the busiest shard first", "top --by cpu"},
+                       {"Measure each node once", "top --nodes --iterations 1"}},
           .options = options,
           .action = WithArguments(&Top, args),
           .read_only = true};
@@ -264,10 +268,13 @@ int Load(const Invocation& cli, const SlotLoadArguments& args) {
 Subcommand SlotLoadCommand() {
   const auto args = std::make_shared<SlotLoadArguments>();
   return {.name = "load",
-          .summary = "The slots and whole databases with most memory or CPU time",
-          .options = {{.name = "--sort",
+          .summary = "List the heaviest slots and whole databases",
+          .examples = {{"Find the five slots with most CPU time", "load --by cpu --count 5"}},
+          .options = {{.name = "--by",
                        .value = &args->sort,
-                       .help = "The order of the slots",
+                       .help = "Sort by",
+                       .value_name = "MEASURE",
+                       .old_name = "--sort",
                        .shows_default = true,
                        .choices = {"memory", "cpu", "requests"}},
                       RowsOption(&args->count, slots::kAllSlotCount)},

@@ -89,7 +89,8 @@ Subcommand AcceptEmptyCommand() {
   const auto args = std::make_shared<AcceptEmptyArguments>();
   return {
       .name = "accept-empty",
-      .summary = "Let a node serve its slots although it came up without their data",
+      .summary = "Let a node that lost its data serve its slots empty",
+      .examples = {{"Give up the keys of a node whose disk was replaced", "accept-empty db2:7000"}},
       .options = {OwnMemberOption(&args->member),
                   {.name = "--accept-data-loss",
                    .value = &args->accept_data_loss,
@@ -158,7 +159,8 @@ Subcommand UnblockCommand() {
   const auto args = std::make_shared<UnblockArguments>();
   return {
       .name = "unblock",
-      .summary = "Kill a node's busy script, end its CLIENT PAUSE, and raise a reached maxclients",
+      .summary = "End a busy script or a pause, and raise a reached maxclients",
+      .examples = {{"Free a node that answers BUSY", "unblock db2:7000"}},
       .options = {OwnMemberOption(&args->member)},
       .action = WithArguments(&Unblock, args),
   };
@@ -174,7 +176,7 @@ absl::Status WatchMember(const Invocation& cli, const LiveArguments& args, int64
     if (cli.json) cli.environment.out(StatusJson(*status));
     if (!cli.json) ShowLook(cli, *seen, StatusText(*status, cli.terminal_width()));
     if (++*seen == args.count) return absl::OkStatus();
-    cli.environment.sleep(absl::Seconds(args.interval_seconds));
+    cli.environment.sleep(args.interval);
     RETURN_IF_ERROR(cluster.Refresh());
   }
 }
@@ -193,7 +195,8 @@ Subcommand WatchCommand() {
   const auto args = std::make_shared<LiveArguments>();
   return {
       .name = "watch",
-      .summary = "The status, again and again",
+      .summary = "Show the status live",
+      .examples = {{"Refresh every five seconds, until you press q", "watch --interval 5s"}},
       .options = LiveOptions(args.get()),
       .action = WithArguments(&Watch, args),
       .read_only = true,
@@ -229,14 +232,18 @@ Subcommand LogsCommand() {
   const auto args = std::make_shared<LogsArguments>();
   return {
       .name = "logs",
-      .summary = "A member's latest log lines",
+      .summary = "Print a member's latest log lines",
+      .examples = {{"Print 20 lines, and then each new one", "logs db2:7000 --count 20 --follow"}},
       .options = {OwnMemberOption(&args->member),
-                  {.name = "--lines",
+                  {.name = "--count",
                    .value = &args->lines,
-                   .help = "How many",
+                   .help = "The number of lines",
+                   .old_name = "--lines",
                    .range = Option::Range{1, 10'000},
                    .shows_default = true},
-                  {.name = "-f,--follow", .value = &args->follow, .help = "And those to come"}},
+                  {.name = "-f,--follow",
+                   .value = &args->follow,
+                   .help = "Keep printing new lines"}},
       .action = WithArguments(&Logs, args),
       .read_only = true,
   };
@@ -247,14 +254,25 @@ Subcommand LogsCommand() {
 std::vector<Subcommand> ViewCommands() {
   return {
       {.name = "status",
-       .summary = "The cluster at a glance",
+       .summary = "Show the cluster at a glance",
+       .examples = {{"Ask the first of two members that answers",
+                     "status --node db1:7000,db2:7000"}},
        .action = &Status,
        .read_only = true},
-      {.name = "nodes", .summary = "All members", .action = &Nodes, .read_only = true},
-      {.name = "slots", .summary = "Who owns which slots", .action = &Slots, .read_only = true},
+      {.name = "nodes",
+       .summary = "List the members",
+       .examples = {{"Print all their fields for a script", "nodes -o json"}},
+       .action = &Nodes,
+       .read_only = true},
+      {.name = "slots",
+       .summary = "Show which node owns which slots",
+       .examples = {{"List the ranges of the cluster in the profile prod", "slots --profile prod"}},
+       .action = &Slots,
+       .read_only = true},
       AcceptEmptyCommand(),
       {.name = "check",
-       .summary = "What is wrong, and what to do about it",
+       .summary = "Find what is wrong, and what to do about it",
+       .examples = {{"Check from a script, which gets exit code 1 for errors", "check -o json"}},
        .action = &Check,
        .read_only = true},
       UnblockCommand(),
