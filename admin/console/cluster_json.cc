@@ -133,23 +133,14 @@ std::string ClusterJson(const ClusterView& view) {
                         {"moves", MovesJson(view)}});
 }
 
-std::string StandaloneJson(const std::string& address, const InfoFields& info,
-                           uint64_t min_replicas) {
-  const std::vector<Finding> findings = CheckStandalone(address, info, min_replicas);
-  HealthReport report{.version = InfoField(info, "slotmesh_version"),
-                      .keys = InfoKeys(info),
-                      .memory_bytes = InfoNumber(info, "used_memory"),
-                      .memory_limit_bytes = InfoNumber(info, "maxmemory"),
-                      .clients = InfoNumber(info, "connected_clients"),
-                      .commands_per_second = InfoNumber(info, "instantaneous_ops_per_sec")};
-  if (!InfoField(info, "backup_restorable_age_seconds").empty())
-    report.backup_age_seconds = InfoNumber(info, "backup_restorable_age_seconds");
-  report.Set(Symptom::kBackupFailing, !InfoField(info, "backup_error").empty());
+std::string StandaloneJson(const StandaloneState& node) {
+  const std::vector<Finding> findings = CheckStandalone(node);
+  const HealthReport& report = node.report;
   Json member = {{"id", ""},
-                 {"address", PrintableText(address)},
-                 {"role", InfoField(info, "role") == "master" ? "primary" : "replica"},
+                 {"address", PrintableText(node.address)},
+                 {"role", node.role()},
                  {"health", "online"},
-                 {"link", InfoField(info, "master_link_status")}};
+                 {"link", node.link_status()}};
   AddReport(report, &member);
   const Json shard = {{"id", ""},
                       {"ranges", Json::array()},
@@ -157,7 +148,7 @@ std::string StandaloneJson(const std::string& address, const InfoFields& info,
                       {"members", Json::array({member})}};
   return DumpOnOneLine({{"standalone", true},
                         {"myself", ""},
-                        {"serves", InfoField(info, "loading") != "1"},
+                        {"serves", !report.Has(Symptom::kLoading)},
                         {"health", HealthOf(findings)},
                         {"backup_age_seconds", OrNull(report.backup_age_seconds)},
                         {"findings", FindingsJson(findings)},

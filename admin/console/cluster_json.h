@@ -2,19 +2,17 @@
 #ifndef SLOTMESH_ADMIN_CONSOLE_CLUSTER_JSON_H_
 #define SLOTMESH_ADMIN_CONSOLE_CLUSTER_JSON_H_
 
-#include <cstdint>
 #include <string>
 
+#include "admin/diagnosis/standalone_state.h"
 #include "admin/view/cluster_view.h"
-#include "admin/view/info_fields.h"
 
 namespace slotmesh::admin {
 
 std::string ClusterJson(const ClusterView& view);
 
 // The same form for a node outside cluster mode. It appears as one shard without slots.
-std::string StandaloneJson(const std::string& address, const InfoFields& info,
-                           uint64_t min_replicas);
+std::string StandaloneJson(const StandaloneState& node);
 
 }  // namespace slotmesh::admin
 

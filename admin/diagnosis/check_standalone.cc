@@ -1,5 +1,7 @@
 #include "admin/diagnosis/check_standalone.h"
 
+#include <cstdint>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -12,14 +14,13 @@ namespace {
 
 class StandaloneCheck {
  public:
-  StandaloneCheck(const std::string& address, const InfoFields& fields)
-      : address_(address), fields_(fields) {}
+  explicit StandaloneCheck(const StandaloneState& node) : node_(node), address_(node.address) {}
 
-  std::vector<Finding> Run(uint64_t min_replicas) {
+  std::vector<Finding> Run() {
     CheckService();
     CheckFiles();
     CheckMemory();
-    CheckReplication(min_replicas);
+    CheckReplication();
     CheckPace();
     CheckCertificate();
     CheckBackup();
@@ -30,23 +31,20 @@ class StandaloneCheck {
   using Severity = Finding::Severity;
   using State = ClusterCondition;
 
-  std::string Text(const std::string& name) const { return InfoField(fields_, name); }
-  uint64_t Number(const std::string& name) const { return InfoNumber(fields_, name); }
-
   std::string Call(std::string_view command) const {
     return StrCat("slotmesh call ", ShellWord(address_), " ", command);
   }
   std::string Logs() const { return StrCat("slotmesh logs ", ShellWord(address_)); }
 
   void CheckService() {
-    if (Text("loading") == "1") {
+    if (node_.report.Has(Symptom::kLoading)) {
       findings_.push_back({.severity = Severity::kError,
                            .state = State::kLoading,
                            .cause = StrCat(address_, " is loading its data"),
                            .consequence = "Requests to it fail with LOADING.",
                            .advice = "Wait."});
     }
-    if (Text("paused_reason") != "client_pause") return;
+    if (!node_.report.Has(Symptom::kWritesPaused)) return;
     findings_.push_back({.severity = Severity::kError,
                          .state = State::kClientsPaused,
                          .cause = StrCat(address_, " is paused by CLIENT PAUSE"),
@@ -56,12 +54,12 @@ class StandaloneCheck {
   }
 
   void CheckFiles() {
-    const std::pair<const char*, const char*> files[] = {
-        {"rdb_last_bgsave_status", "save its RDB file"},
-        {"aof_last_write_status", "write its append-only file"},
-        {"aof_last_bgrewrite_status", "rewrite its append-only file"}};
-    for (const auto& [field, what] : files) {
-      if (Text(field) != "err") continue;
+    const std::pair<Symptom, const char*> files[] = {
+        {Symptom::kSaveFailed, "save its RDB file"},
+        {Symptom::kAofWriteFailed, "write its append-only file"},
+        {Symptom::kAofRewriteFailed, "rewrite its append-only file"}};
+    for (const auto& [symptom, what] : files) {
+      if (!node_.report.Has(symptom)) continue;
       findings_.push_back(
           {.severity = Severity::kError,
            .state = State::kSaveFailing,
@@ -76,12 +74,11 @@ class StandaloneCheck {
   // evict.
   void CheckMemory() {
     constexpr uint64_t kMiB = 1 << 20;
-    const uint64_t limit = Number("maxmemory");
-    const uint64_t used = Number("used_memory") - Number("mem_not_counted_for_evict");
-    const bool evicts = Text("maxmemory_policy") != "noeviction";
-    const bool full = used > limit && (!evicts || Number("current_eviction_exceeded_time") >= 1000);
-    const bool nearly_full = !evicts && used >= limit / 100 * kNearlyFullPercent;
-    if (limit == 0 || Text("role") != "master" || (!full && !nearly_full)) return;
+    const uint64_t limit = node_.report.memory_limit_bytes;
+    const uint64_t used = node_.counted_bytes;
+    const bool full = used > limit && (!node_.evicts || node_.over_limit_ms >= 1000);
+    const bool nearly_full = !node_.evicts && used >= limit / 100 * kNearlyFullPercent;
+    if (limit == 0 || node_.link.has_value() || (!full && !nearly_full)) return;
     findings_.push_back(
         {.severity = full ? Severity::kError : Severity::kWarning,
          .state = State::kMemoryFull,
@@ -93,23 +90,22 @@ class StandaloneCheck {
          .command = Call(StrCat("CONFIG SET maxmemory ", used / kMiB * 3 / 2 + 2, "mb"))});
   }
 
-  void CheckReplication(uint64_t min_replicas) {
-    const std::string primary = StrCat(Text("master_host"), ":", Text("master_port"));
-    if (Text("master_sync_in_progress") == "1") {
+  void CheckReplication() {
+    const auto& link = node_.link;
+    if (link.has_value() && link->syncing) {
       findings_.push_back({.state = State::kReplicaSyncing,
-                           .cause = StrCat(address_, " is taking a copy from ", primary)});
-    } else if (Text("master_link_status") == "down") {
+                           .cause = StrCat(address_, " is taking a copy from ", link->address)});
+    } else if (link.has_value() && !link->up) {
       findings_.push_back(
           {.severity = Severity::kWarning,
            .state = State::kReplicaLinkDown,
-           .cause = StrCat(address_, " has no link to its primary ", primary),
+           .cause = StrCat(address_, " has no link to its primary ", link->address),
            .consequence = "Its copy gets older.",
            .advice = "Check masterauth, TLS and the network. The log shows the attempts",
            .command = Logs()});
     }
-    const bool too_few =
-        !Text("min_slaves_good_slaves").empty() && Number("min_slaves_good_slaves") < min_replicas;
-    if (!too_few || Text("role") != "master") return;
+    const uint64_t good = node_.good_replicas.value_or(node_.min_replicas);
+    if (good >= node_.min_replicas || link.has_value()) return;
     findings_.push_back(
         {.severity = Severity::kError,
          .state = State::kTooFewCopies,
@@ -117,23 +113,21 @@ class StandaloneCheck {
              StrCat(address_, " has fewer up-to-date replicas than min-replicas-to-write requires"),
          .consequence = "Writes to it fail with NOREPLICAS.",
          .advice = "Start or add a replica. To accept writes with fewer copies until then",
-         .command =
-             Call(StrCat("CONFIG SET min-replicas-to-write ", Number("min_slaves_good_slaves")))});
+         .command = Call(StrCat("CONFIG SET min-replicas-to-write ", good))});
   }
 
   void CheckPace() {
-    if (Number("full_syncs_in_a_row") >= kFullSyncsInARowMax) {
+    if (node_.full_syncs_in_a_row >= kFullSyncsInARowMax) {
       findings_.push_back(check::FullSyncsRepeat(address_, Logs()));
     }
-    if (Number("replicas_lag_seconds") >= kReplicaLagSecondsMax) {
+    if (node_.replicas_lag_seconds >= kReplicaLagSecondsMax) {
       findings_.push_back(check::ReplicaLagging(address_, Call("INFO replication")));
     }
   }
 
   void CheckCertificate() {
     constexpr uint64_t kDaySeconds = 24 * 60 * 60;
-    if (Text("tls_server_cert_serial").empty() || Text("tls_server_cert_serial") == "none") return;
-    const uint64_t seconds = Number("tls_server_cert_expires_in_seconds");
+    const uint64_t seconds = node_.certificate_seconds_left.value_or(UINT64_MAX);
     if (seconds > kCertificateNoticeDays * kDaySeconds) return;
     findings_.push_back(
         {.severity = seconds == 0 ? Severity::kError : Severity::kWarning,
@@ -148,23 +142,20 @@ class StandaloneCheck {
   }
 
   void CheckBackup() {
-    const uint64_t age = Number("backup_restorable_age_seconds");
-    if (Text("backup_error").empty() && Text("backup_warning").empty() &&
-        age <= kBackupAgeSecondsMax)
-      return;
+    const uint64_t age = node_.report.backup_age_seconds.value_or(0);
+    if (!node_.report.Has(Symptom::kBackupFailing) && age <= kBackupAgeSecondsMax) return;
     findings_.push_back(check::BackupBehind(address_, age, Call("INFO persistence")));
   }
 
+  const StandaloneState& node_;
   const std::string& address_;
-  const InfoFields& fields_;
   std::vector<Finding> findings_;
 };
 
 }  // namespace
 
-std::vector<Finding> CheckStandalone(const std::string& address, const InfoFields& info,
-                                     uint64_t min_replicas) {
-  return StandaloneCheck(address, info).Run(min_replicas);
+std::vector<Finding> CheckStandalone(const StandaloneState& node) {
+  return StandaloneCheck(node).Run();
 }
 
 }  // namespace slotmesh::admin

@@ -1,19 +1,15 @@
-// The findings of a node outside cluster mode, derived from its INFO. Pure.
+// The findings of a node outside cluster mode. Pure.
 #ifndef SLOTMESH_ADMIN_DIAGNOSIS_CHECK_STANDALONE_H_
 #define SLOTMESH_ADMIN_DIAGNOSIS_CHECK_STANDALONE_H_
 
-#include <cstdint>
-#include <string>
 #include <vector>
 
 #include "admin/diagnosis/finding.h"
-#include "admin/view/info_fields.h"
+#include "admin/diagnosis/standalone_state.h"
 
 namespace slotmesh::admin {
 
-// `min_replicas` is the directive min-replicas-to-write.
-std::vector<Finding> CheckStandalone(const std::string& address, const InfoFields& info,
-                                     uint64_t min_replicas);
+std::vector<Finding> CheckStandalone(const StandaloneState& node);
 
 }  // namespace slotmesh::admin
 

@@ -12,7 +12,6 @@
 #include "admin/console/files.h"
 #include "admin/view/json_output.h"
 #include "node/app/http_access.h"
-#include "node/commands/server/info_sections.h"
 #include "slots/base/plain_text.h"
 #include "slots/base/strings.h"
 #include "slots/base/time_units.h"
@@ -88,13 +87,7 @@ void ConsoleRoutes::Tick() {
 HttpResponse ConsoleRoutes::Cluster() const {
   if (std::optional<admin::ClusterView> view = env_.build_view())
     return JsonResponse(std::bind_front(&admin::ClusterJson, *std::move(view)));
-  const Config& config = env_.engine.config;
-  const std::string address =
-      StrCat("127.0.0.1:", config.port != 0 ? config.port : config.tls_port);
-  return JsonResponse([address, info = InfoReply(env_.engine, env_.server, {}),
-                       min_replicas = config.min_replicas_to_write] {
-    return admin::StandaloneJson(address, admin::ParseInfoFields(ValidText(info)), min_replicas);
-  });
+  return JsonResponse(std::bind_front(&admin::StandaloneJson, env_.standalone_state()));
 }
 
 // The query is "recent" for the last minute only, and "node=ID" for each member that is to count.

@@ -16,10 +16,10 @@
 #include <string>
 #include <utility>
 
+#include "admin/diagnosis/standalone_state.h"
 #include "admin/http/http_server.h"
 #include "admin/view/cluster_view.h"
 #include "node/acl/user.h"
-#include "node/commands/server/server.h"
 #include "node/load/load_reports.h"
 
 namespace slotmesh::node {
@@ -30,7 +30,7 @@ class ConsoleRoutes {
 
   struct Environment {
     Engine& engine;
-    ServerFamily& server;
+    std::function<admin::StandaloneState()> standalone_state;
     LoadReports& load;
     std::function<void(std::function<void()>)> post;                // Runs a task between commands.
     std::function<std::optional<admin::ClusterView>()> build_view;  // Absent outside cluster mode.

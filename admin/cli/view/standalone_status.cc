@@ -29,7 +29,8 @@ wire::ClusterStatus StandaloneStatus(const HostPort& node, std::string_view info
   row.set_link(InfoField(fields, "master_link_status"));
   if (uint32_t age = 0; absl::SimpleAtoi(InfoField(fields, "backup_restorable_age_seconds"), &age))
     status.set_backup_age_seconds(age);
-  const std::vector<Finding> findings = CheckStandalone(ToText(node), fields, min_replicas);
+  const std::vector<Finding> findings =
+      CheckStandalone(StandaloneStateOf(ToText(node), fields, min_replicas));
   for (const Finding& finding : findings) *status.add_findings() = ToWire(finding);
   status.set_state(HealthOf(findings) == "error" ? "fail" : "ok");
   return status;
