@@ -31,6 +31,27 @@ class AofTest(FilesTest):
         self.assertEqual(back.call("DEBUG", "LOADAOF"), "OK")
         self.assertEqual(self.digest(back), digest)
 
+    def test_loading_adds_nothing_to_the_logs_or_the_count_of_commands(self) -> None:
+        node = self.node("logs", {"slowlog-log-slower-than": 0, "slowlog-max-len": 10_000,
+                                  "latency-monitor-threshold": 1})
+        node.start()
+        with node.connect() as connection:
+            connection.pipeline([("INCR", "n")] * 5000)
+            connection.call("RPUSH", "large", *range(200_000))
+            connection.call("SORT", "large", "ALPHA", "STORE", "slow")
+        node.stop()
+        node.start()
+        events = node.call("LATENCY", "LATEST")
+        logged = node.call("SLOWLOG", "GET", -1)
+        self.assertEqual({one[3][0] for one in logged} & {b"INCR", b"RPUSH", b"SORT"}, set())
+        # On a busy machine, the test's own requests may be slow too.
+        own_ms = max(one[2] for one in logged) // 1000
+        self.assertEqual([one for one in events if b"command" in one[0] and one[3] > own_ms], [])
+        self.assertLess(int(node.info("stats")["total_commands_processed"]), 5000)
+        self.assertEqual(node.call("LLEN", "slow"), 200_000)
+        if node.call("COMMAND", "INFO", "commandlog") != [None]:
+            self.assertEqual(node.call("COMMANDLOG", "LEN", "large-request"), 0)
+
     def leave_files(self, node):
         """Runs `node` until it has a base and what came after; returns the digest of its data."""
         node.start()

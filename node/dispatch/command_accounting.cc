@@ -140,6 +140,7 @@ void CommandAccounting::RecordSlowRun(CommandContext& ctx, Args args, uint64_t m
   const bool inner =
       ctx.origin() == RequestOrigin::kScript || ctx.origin() == RequestOrigin::kModule;
   if (!inner && on_slow_request_) on_slow_request_();
+  if (WasCountedBefore(ctx.origin())) return;
   const auto millis = static_cast<int64_t>(micros / kMicrosPerMilli);
   const int64_t threshold = engine_.config.latency_monitor_threshold;
   if (threshold != 0 && millis >= threshold && engine_.latency_monitor != nullptr) {
@@ -167,6 +168,7 @@ void CommandAccounting::LogSizes(CommandContext& ctx, Args args, uint64_t reply_
 
 [[gnu::noinline]] void CommandAccounting::Log(SlowLog* log, CommandContext& ctx, Args args,
                                               int64_t amount) {
+  if (WasCountedBefore(ctx.origin())) return;
   // The log shows a script's commands under the name of its caller.
   const bool inner = ctx.origin() == RequestOrigin::kScript && engine_.script != nullptr;
   const Client& client = inner ? *engine_.script->caller : ctx.client();

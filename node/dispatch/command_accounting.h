@@ -137,8 +137,8 @@ inline bool CommandAccounting::CountErrors(Client& client, const Command* comman
     stats.ticks += run.ticks;
     // RecordBackgroundWork() adds the one sample of a module's command that blocks.
     if (client.blocked == 0 || !Has(command.flags(), Flag::kModule)) RecordLatency(stats, micros);
+    if (run.first) ++engine_.stats.commands_processed;
   }
-  if (run.first) ++engine_.stats.commands_processed;
   if (run.first && !client.waits()) ++client.commands;
   client.last_command = &command;
   if (micros >= kSlowCommandMicros || engine_.slow_log.Wants(static_cast<int64_t>(micros))) {

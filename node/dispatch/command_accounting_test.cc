@@ -73,7 +73,9 @@ TEST_F(CommandAccountingTest, ACommandThatWaitsForKeysCountsOnceWithTheTimeOfAll
 }
 
 TEST_F(CommandAccountingTest, ACommandFromAFileIsNotCountedAgain) {
-  Run({"plain"}, {.ticks = 30}, RequestOrigin::kAof);
+  Run({"plain"}, {.ticks = 2 * kLoggedTicks}, RequestOrigin::kAof);
+  EXPECT_THAT(SlowCommands(), IsEmpty());
+  EXPECT_EQ(engine_.stats.commands_processed, 0U);
   EXPECT_EQ(StatsOf("plain").calls, 0U);
   EXPECT_EQ(StatsOf("plain").ticks, 0U);
 }
