@@ -128,7 +128,8 @@ void CommandAccounting::SampleLoad(const Request& request, uint64_t ticks) {
       static_cast<double>(ticks * requests) * engine_.micros_per_tick * kNanosPerMicro;
   const RecentKeys::Place place{request.client.database, std::max(request.slot, 0)};
   for (size_t i = 0; i < std::min(keys.size(), kKeysMax); ++i)
-    recent_keys_.Add(place, keys[i], requests, static_cast<uint64_t>(nanos) / keys.size());
+    recent_keys_.Add(place, keys[i], requests, static_cast<uint64_t>(nanos) / keys.size(),
+                     load_.IsSlow(ticks));
 }
 
 // --- The logs. ---

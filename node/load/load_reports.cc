@@ -32,12 +32,21 @@ int64_t LoadReports::MonotonicMillis() const { return engine_.turn_ns / kNanosPe
 
 void LoadReports::Tick() {
   const int64_t cpu_micros = env_.cpu_micros();
-  RecentKeys& keys = env_.accounting.recent_keys();
-  if (!std::exchange(started_, true)) keys.Restart(MonotonicMillis());
-  keys.Tick(MonotonicMillis());
-  meter_.Tick(MonotonicMillis(), cpu_micros);
+  TickMeter(cpu_micros);
   FollowMode();
   recorder_.Tick({meter_.requests(), static_cast<uint64_t>(cpu_micros)});
+}
+
+void LoadReports::TickMeter(int64_t cpu_micros) {
+  // The kernel updates a running thread's CPU time only every few milliseconds.
+  constexpr int64_t kIntervalMillisMin = 80;
+  // The meter must see a busy script and its CPU time in the same interval.
+  if (engine_.script != nullptr) return;
+  const int64_t now_ms = MonotonicMillis();
+  if (metered_ms_.has_value() && now_ms - *metered_ms_ < kIntervalMillisMin) return;
+  RecentKeys& keys = env_.accounting.recent_keys();
+  if (!std::exchange(metered_ms_, now_ms).has_value()) keys.Restart(now_ms);
+  keys.Tick(now_ms, meter_.Tick(now_ms, cpu_micros));
 }
 
 void LoadReports::FollowMode() {

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "admin/load/events.h"
@@ -62,6 +63,7 @@ class LoadReports {
 
  private:
   int64_t MonotonicMillis() const;
+  void TickMeter(int64_t cpu_micros);
   void FollowMode();
   void ScheduleCensus();
   admin::SlotLoads ReportSlots(admin::LoadQuestion::Kind kind);
@@ -74,7 +76,7 @@ class LoadReports {
   LoadRecorder recorder_;
   const admin::EventHistory* events_ = nullptr;
   slots::SlotSet served_;
-  bool started_ = false;
+  std::optional<int64_t> metered_ms_;  // Monotonic. The last tick of `meter_`.
   bool census_scheduled_ = false;
   int64_t count_all_until_ms_ = 0;  // Monotonic.
 };

@@ -24,7 +24,7 @@ void LoadMeter::Draw() {
 }
 
 uint64_t LoadMeter::Add(int slot, uint64_t ticks) {
-  const int64_t stands_for = ticks >= slow_ticks_ ? 1 : period_;
+  const int64_t stands_for = IsSlow(ticks) ? 1 : period_;
   if (countdown_ <= 0) {
     // A burst must not be sampled at the pace of a quiet moment until the next tick.
     const bool burst = ++samples_since_tick_ % (kSamplesPerSecond / 4) == 0;
@@ -35,22 +35,43 @@ uint64_t LoadMeter::Add(int slot, uint64_t ticks) {
   const double micros = weight * static_cast<double>(ticks) * micros_per_tick_;
   request_sum_ += weight;
   sample_sum_ += growth_;
-  overhead_sum_ -= micros;
-  if (slot < 0 || slot >= slots::kAllSlotCount) return stands_for;
-  std::unique_ptr<Block>& block = blocks_[slot / kBlockSlots];
-  if (block == nullptr) block = std::make_unique<Block>();
-  Sums& sums = (*block)[slot % kBlockSlots];
-  sums.requests += static_cast<float>(weight);
-  sums.micros += static_cast<float>(micros);
-  sums.squared_micros += static_cast<float>(micros * micros);
+  Sums added{.requests = static_cast<float>(weight)};
+  Sums& timed = IsSlow(ticks) ? slow_by_slot_[slot] : added;
+  timed.micros += static_cast<float>(micros);
+  timed.squared_micros += static_cast<float>(micros * micros);
+  quick_micros_ += added.micros;
+  AddToSlot(slot, added);
   return stands_for;
 }
 
-void LoadMeter::Tick(int64_t now_ms, int64_t cpu_micros) {
+void LoadMeter::AddToSlot(int slot, const Sums& added) {
+  overhead_sum_ -= added.micros;
+  if (slot < 0 || slot >= slots::kAllSlotCount) return;
+  std::unique_ptr<Block>& block = blocks_[slot / kBlockSlots];
+  if (block == nullptr) block = std::make_unique<Block>();
+  Sums& sums = (*block)[slot % kBlockSlots];
+  sums.requests += added.requests;
+  sums.micros += added.micros;
+  sums.squared_micros += added.squared_micros;
+}
+
+double LoadMeter::SettleSlowRequests(double cpu_micros) {
+  const double available = std::max(0.0, cpu_micros - std::exchange(quick_micros_, 0));
+  double slow_micros = 0;
+  for (const auto& [slot, sums] : slow_by_slot_) slow_micros += sums.micros;
+  const auto factor = static_cast<float>(slow_micros > available ? available / slow_micros : 1);
+  for (const auto& [slot, sums] : std::exchange(slow_by_slot_, {}))
+    AddToSlot(slot, {0, sums.micros * factor, sums.squared_micros * factor * factor});
+  return factor;
+}
+
+double LoadMeter::Tick(int64_t now_ms, int64_t cpu_micros) {
   const double seconds = static_cast<double>(now_ms - now_ms_) / 1000;
-  if (seconds <= 0) return;
+  if (seconds <= 0) return 1;
   const double rate = static_cast<double>(requests() - requests_at_tick_) / seconds;
-  overhead_sum_ += growth_ * static_cast<double>(cpu_micros - cpu_micros_);
+  const double used_micros = growth_ * static_cast<double>(cpu_micros - cpu_micros_);
+  overhead_sum_ += used_micros;
+  const double factor = SettleSlowRequests(used_micros);
   now_ms_ = now_ms;
   cpu_micros_ = cpu_micros;
   requests_at_tick_ = requests();
@@ -60,6 +81,7 @@ void LoadMeter::Tick(int64_t now_ms, int64_t cpu_micros) {
   while (!arrivals_.empty() && now_ms - arrivals_.back().ms > kArrivalMillis) arrivals_.pop_back();
   const int64_t period = std::max<int64_t>(1, std::llround(rate / kSamplesPerSecond));
   if (mode_ == Mode::kSample && std::exchange(period_, period) != period) Draw();
+  return factor;
 }
 
 void LoadMeter::Rescale() {
@@ -81,6 +103,7 @@ void LoadMeter::SetMode(Mode mode) {
   if (mode_ == Mode::kOff || mode == Mode::kOff) {
     blocks_ = {};
     arrivals_.clear();
+    slow_by_slot_.clear();
     request_sum_ = sample_sum_ = overhead_sum_ = 0;
     started_ms_ = now_ms_;
   }

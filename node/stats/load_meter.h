@@ -4,6 +4,10 @@
 // exponentially weighted moving averages. Instead of letting all sums decay, it lets the weight of
 // new samples grow ("forward decay", Cormode et al., 2009).
 //
+// Requests are timed by the wall clock, so a slow one may have waited for a core or a disk. The
+// meter holds back the times of slow requests until the next tick. It then scales them down to the
+// CPU time that the thread has used besides the quick ones.
+//
 // Engine thread only. A request that is not picked costs a decrement and two comparisons. Memory:
 // 12 bytes for each slot, allocated in blocks when a slot is first used.
 #ifndef SLOTMESH_NODE_STATS_LOAD_METER_H_
@@ -12,6 +16,7 @@
 #include <array>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 
 #include "absl/random/bit_gen_ref.h"
@@ -44,12 +49,14 @@ class LoadMeter {
       : random_(random), micros_per_tick_(micros_per_tick) {}
 
   // Call for each request, with its run time. If the result is true, call Add() next.
-  bool Picks(uint64_t ticks) { return --countdown_ <= 0 || ticks >= slow_ticks_; }
+  bool Picks(uint64_t ticks) { return --countdown_ <= 0 || IsSlow(ticks); }
+  bool IsSlow(uint64_t ticks) const { return ticks >= slow_ticks_; }
   // A negative `slot` means none. Returns the number of requests that this one stands for.
   uint64_t Add(int slot, uint64_t ticks);
 
   // Call several times a second, with the monotonic time and the thread's CPU time so far.
-  void Tick(int64_t now_ms, int64_t cpu_micros);
+  // Returns the factor, at most 1, by which it has scaled the slow requests since the last call.
+  double Tick(int64_t now_ms, int64_t cpu_micros);
   void SetMode(Mode mode);
   // The rates of these slots start again, because their earlier requests went to another node.
   void Restart(const slots::SlotSet& slots);
@@ -75,6 +82,9 @@ class LoadMeter {
     int64_t ms = 0;
   };
 
+  // A negative `slot` means none.
+  void AddToSlot(int slot, const Sums& added);
+  double SettleSlowRequests(double cpu_micros);
   void Draw();
   void Rescale();
   // Divides a sum that began at that time into a rate.
@@ -102,6 +112,10 @@ class LoadMeter {
   int64_t cpu_micros_ = 0;
   uint64_t requests_at_tick_ = 0;
   int64_t samples_since_tick_ = 0;
+
+  // The weighted times of the requests since then.
+  double quick_micros_ = 0;
+  std::map<int, Sums> slow_by_slot_;
 };
 
 }  // namespace slotmesh::node

@@ -56,6 +56,24 @@ TEST_F(LoadMeterTest, ARareSlowRequestIsNeverMissed) {
   EXPECT_NEAR(meter_.RateOf(9).requests, 1, 0.05);
 }
 
+TEST_F(LoadMeterTest, TheTimeThatARequestWaitsForACoreDoesNotCount) {
+  for (int second = 0; second < 60; ++second) {
+    Request(9, 50'000);
+    cpu_micros_ -= 40'000;
+    Serve(1, 400);
+  }
+  EXPECT_NEAR(meter_.RateOf(9).micros, 10'000, 1000);
+  EXPECT_NEAR(meter_.RateOf(1).micros, 8000, 200);
+}
+
+TEST_F(LoadMeterTest, OneStallDoesNotMakeItsSlotHot) {
+  Serve(30, 400);
+  Request(9, 5'000'000);
+  cpu_micros_ -= 5'000'000;
+  Serve(1, 400);
+  EXPECT_LT(meter_.RateOf(9).micros, meter_.RateOf(1).micros / 100);
+}
+
 TEST_F(LoadMeterTest, RatesFadeAndStayRightForHours) {
   Serve(3 * 3600, 8);
   EXPECT_NEAR(meter_.RateOf(1).requests, 20, 0.5);
@@ -81,14 +99,15 @@ TEST_F(LoadMeterTest, WithoutSamplingItStillCountsAllRequests) {
 
 TEST(RecentKeysTest, AKeyIsKnownWithItsPlaceForTwoGenerations) {
   RecentKeys keys;
-  keys.Add({3, 77}, std::string(1000, 'k'), 600, 6000);
-  keys.Tick(RecentKeys::kGenerationMillis);
+  keys.Add({3, 77}, std::string(1000, 'k'), 600, 6000, /*slow=*/true);
+  keys.Tick(RecentKeys::kGenerationMillis, /*slow_factor=*/0.5);
   const std::vector<RecentKeys::Key> hottest = keys.Hottest(5, RecentKeys::kGenerationMillis);
   ASSERT_EQ(hottest.size(), 1);
   EXPECT_EQ(hottest[0].name.size(), RecentKeys::kNameBytesMax);
   EXPECT_EQ(std::pair(hottest[0].place.database, hottest[0].place.slot), std::pair(3, 77));
   EXPECT_EQ(hottest[0].requests, 20);
-  keys.Tick(2 * RecentKeys::kGenerationMillis);
+  EXPECT_EQ(hottest[0].nanos, 100);
+  keys.Tick(2 * RecentKeys::kGenerationMillis, /*slow_factor=*/1);
   EXPECT_TRUE(keys.Hottest(5, 2 * RecentKeys::kGenerationMillis).empty());
 }
 

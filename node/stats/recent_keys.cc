@@ -7,19 +7,26 @@
 
 namespace slotmesh::node {
 
-void RecentKeys::Add(Place place, std::string_view name, uint64_t requests, uint64_t nanos) {
+void RecentKeys::Add(Place place, std::string_view name, uint64_t requests, uint64_t nanos,
+                     bool slow) {
   scratch_.assign(reinterpret_cast<const char*>(&place), sizeof(place));
   scratch_.append(name.substr(0, kNameBytesMax));
   current_.requests.Add(scratch_, requests);
-  current_.nanos.Add(scratch_, nanos);
+  (slow ? slow_nanos_ : current_.nanos).Add(scratch_, nanos);
 }
 
-void RecentKeys::Tick(int64_t now_ms) {
+void RecentKeys::Tick(int64_t now_ms, double slow_factor) {
+  for (const TopKeys::Sum& sum : std::exchange(slow_nanos_, {}).Greatest(TopKeys::kKeysMax))
+    current_.nanos.Add(sum.key,
+                       static_cast<uint64_t>(static_cast<double>(sum.amount) * slow_factor));
   if (now_ms - current_.begin_ms < kGenerationMillis) return;
   previous_ = std::exchange(current_, {.begin_ms = now_ms});
 }
 
-void RecentKeys::Restart(int64_t now_ms) { previous_ = current_ = {.begin_ms = now_ms}; }
+void RecentKeys::Restart(int64_t now_ms) {
+  slow_nanos_ = {};
+  previous_ = current_ = {.begin_ms = now_ms};
+}
 
 std::vector<RecentKeys::Key> RecentKeys::Hottest(size_t count, int64_t now_ms) const {
   std::set<std::string> names;

@@ -1,6 +1,6 @@
 // The keys with most requests and most CPU time in the last 30 to 60 seconds.
 //
-// Engine thread only. Memory: that of four TopKeys, whose names are cut to kNameBytesMax.
+// Engine thread only. Memory: that of five TopKeys, whose names are cut to kNameBytesMax.
 #ifndef SLOTMESH_NODE_STATS_RECENT_KEYS_H_
 #define SLOTMESH_NODE_STATS_RECENT_KEYS_H_
 
@@ -29,9 +29,10 @@ class RecentKeys {
     double nanos = 0;
   };
 
-  void Add(Place place, std::string_view name, uint64_t requests, uint64_t nanos);
-  // These three take the monotonic time. Call Tick() about once a second or more often.
-  void Tick(int64_t now_ms);
+  // The time of a `slow` request counts from the next tick on, scaled by its `slow_factor`.
+  void Add(Place place, std::string_view name, uint64_t requests, uint64_t nanos, bool slow);
+  // These three take the monotonic time. Call Tick() with the result of each LoadMeter::Tick().
+  void Tick(int64_t now_ms, double slow_factor);
   void Restart(int64_t now_ms);
   // Includes the `count` keys with most requests, and as many with most CPU time. Unordered.
   std::vector<Key> Hottest(size_t count, int64_t now_ms) const;
@@ -46,6 +47,7 @@ class RecentKeys {
 
   Generation current_;
   Generation previous_;
+  TopKeys slow_nanos_;  // Since the last tick.
   std::string scratch_;
 };
 
