@@ -3,7 +3,8 @@
 load("//bazel:folder.bzl", "grouped_library")
 load("//bazel:optimisation.bzl", "COLD")
 
-_SUFFIXES = [".pb.h", ".pb.cc", ".grpc.pb.h", ".grpc.pb.cc"]
+_MESSAGE_SUFFIXES = [".pb.h", ".pb.cc"]
+_SERVICE_SUFFIXES = [".grpc.pb.h", ".grpc.pb.cc"]
 
 def cc_grpc_library(name, srcs, deps = [], services = COLD):
     """A cc_library with the messages and gRPC services of `srcs`.
@@ -15,14 +16,16 @@ def cc_grpc_library(name, srcs, deps = [], services = COLD):
       name: the library.
       srcs: one .proto file of this package. The code of several cannot share a group.
       deps: cc_grpc_library targets whose .proto files these import.
-      services: the level of bazel/optimisation.bzl for the code of the gRPC services.
+      services: the level of bazel/optimisation.bzl for the code of the gRPC services. None for a
+        file without services, whose library then needs no gRPC.
     """
     native.filegroup(
         name = name + "_protos",
         srcs = srcs + [dep + "_protos" for dep in deps],
         visibility = ["//visibility:public"],
     )
-    outs = [src[:-len(".proto")] + suffix for src in srcs for suffix in _SUFFIXES]
+    suffixes = _MESSAGE_SUFFIXES + (_SERVICE_SUFFIXES if services else [])
+    outs = [src[:-len(".proto")] + suffix for src in srcs for suffix in suffixes]
     native.genrule(
         name = name + "_generated",
         srcs = srcs + [":" + name + "_protos"],
@@ -32,7 +35,7 @@ def cc_grpc_library(name, srcs, deps = [], services = COLD):
             "--proto_path=.",
             "--plugin=protoc-gen-grpc=/usr/bin/grpc_cpp_plugin",
             "--cpp_out=$(GENDIR)",
-            "--grpc_out=$(GENDIR)",
+            "--grpc_out=$(GENDIR)" if services else "",
         ] + [
             "$(location {})".format(src)
             for src in srcs
@@ -40,4 +43,5 @@ def cc_grpc_library(name, srcs, deps = [], services = COLD):
         visibility = ["//visibility:private"],
     )
     levels = {out: services for out in outs if out.endswith(".grpc.pb.cc")}
-    grouped_library(name, outs, COLD, levels, deps + ["@grpc", "@protobuf"])
+    libraries = ["@grpc", "@protobuf"] if services else ["@protobuf"]
+    grouped_library(name, outs, COLD, levels, deps + libraries)

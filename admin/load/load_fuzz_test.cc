@@ -1,10 +1,12 @@
 // Any bytes from a peer or a file are decoded or refused, and what is decoded survives encoding.
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "admin/load/events.h"
+#include "admin/load/report_messages.h"
 #include "admin/load/reports.h"
 #include "slots/base/check.h"
 
@@ -12,17 +14,17 @@ namespace slotmesh::admin {
 namespace {
 
 template <typename Report>
-void CheckRoundTrip(std::string_view bytes) {
-  const auto report = DecodeReport<Report>(bytes);
+void CheckRoundTrip(const std::optional<Report>& report) {
   if (!report.has_value()) return;
-  const std::string encoded = EncodeReport(*report);
+  const std::string encoded = EncodeReport(*report, ReportForm::kProtobuf);
   const auto again = DecodeReport<Report>(encoded);
-  CHECK(again.has_value() && EncodeReport(*again) == encoded);
+  CHECK(again.has_value() && EncodeReport(*again, ReportForm::kProtobuf) == encoded);
 }
 
 template <typename... Reports>
 void CheckRoundTrips(std::string_view bytes) {
-  (CheckRoundTrip<Reports>(bytes), ...);
+  (CheckRoundTrip(DecodeReport<Reports>(bytes)), ...);
+  (CheckRoundTrip(ParseReport<Reports>(bytes)), ...);
 }
 
 void CheckLoadInput(std::string_view bytes) {

@@ -1,10 +1,12 @@
 #include "admin/load/reports.h"
 
+#include "admin/load/report_messages.h"
 #include "slots/encoding.h"
 #include "slots/ledger/fields.h"
 
 namespace slotmesh::admin {
 
+// The positional form. New fields go only into the messages.
 // slots::Writer and slots::Reader find these functions by argument-dependent lookup.
 
 template <typename Archive>
@@ -72,6 +74,10 @@ template <typename Archive>
 void Fields(Archive& a, ClientLoad& x) {
   a(x.id, x.address, x.name, x.user, x.library, x.flags, x.command, x.age_seconds, x.idle_seconds,
     x.memory_bytes, x.commands);
+  if constexpr (Archive::kReading) {
+    if (x.flags.starts_with('S')) x.link = ClientLink::kReplica;
+    if (x.flags.starts_with('M')) x.link = ClientLink::kPrimary;
+  }
 }
 
 template <typename Archive>
@@ -87,9 +93,11 @@ void Fields(Archive& a, LoadQuestion& x) {
 }
 
 template <typename Report>
-std::string EncodeReport(const Report& report) {
+std::string EncodeReport(const Report& report, ReportForm form) {
   slots::Writer writer;
-  writer(report);
+  const Report blank;
+  writer(form == ReportForm::kBoth ? report : blank);
+  writer.PutBlob(SerializeReport(report));
   return writer.Take();
 }
 
@@ -98,24 +106,26 @@ std::optional<Report> DecodeReport(std::string_view bytes) {
   slots::Reader reader(bytes);
   Report report;
   reader(report);
-  return reader.ok() ? std::optional(std::move(report)) : std::nullopt;
+  if (reader.ok() && reader.left() == 0) return report;
+  const std::string_view message = reader.GetBlob(reader.left());
+  return reader.ok() ? ParseReport<Report>(message) : std::nullopt;
 }
 
-template std::string EncodeReport(const NodeLoad&);
+template std::string EncodeReport(const NodeLoad&, ReportForm);
 template std::optional<NodeLoad> DecodeReport(std::string_view);
-template std::string EncodeReport(const LoadHistory&);
+template std::string EncodeReport(const LoadHistory&, ReportForm);
 template std::optional<LoadHistory> DecodeReport(std::string_view);
-template std::string EncodeReport(const SlotLoads&);
+template std::string EncodeReport(const SlotLoads&, ReportForm);
 template std::optional<SlotLoads> DecodeReport(std::string_view);
-template std::string EncodeReport(const KeyQuestion&);
+template std::string EncodeReport(const KeyQuestion&, ReportForm);
 template std::optional<KeyQuestion> DecodeReport(std::string_view);
-template std::string EncodeReport(const KeyReport&);
+template std::string EncodeReport(const KeyReport&, ReportForm);
 template std::optional<KeyReport> DecodeReport(std::string_view);
-template std::string EncodeReport(const SlowReport&);
+template std::string EncodeReport(const SlowReport&, ReportForm);
 template std::optional<SlowReport> DecodeReport(std::string_view);
-template std::string EncodeReport(const ClientReport&);
+template std::string EncodeReport(const ClientReport&, ReportForm);
 template std::optional<ClientReport> DecodeReport(std::string_view);
-template std::string EncodeReport(const LoadQuestion&);
+template std::string EncodeReport(const LoadQuestion&, ReportForm);
 template std::optional<LoadQuestion> DecodeReport(std::string_view);
 
 }  // namespace slotmesh::admin

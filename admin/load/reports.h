@@ -1,8 +1,8 @@
 // The reports in which a node describes its load to the tool, the console and the rebalancer.
 //
-// They travel in the encoding of slots/encoding.h. A later version may append fields to a whole
-// report, which this version skips, but not to the rows of its lists. Plain values. Every rate is
-// per second.
+// An encoded report has two parts: the positional form of release c9ba4b86, which never changes,
+// and a message of admin/load/reports.proto with its length. That release reads only the first
+// part, and later ones prefer the second. Plain values. Every rate is per second.
 #ifndef SLOTMESH_ADMIN_LOAD_REPORTS_H_
 #define SLOTMESH_ADMIN_LOAD_REPORTS_H_
 
@@ -22,6 +22,11 @@ inline constexpr uint32_t kReportedRowsMax = 1000;
 // The limit of the slow commands and the clients that the tool lists.
 inline constexpr uint32_t kListedRowsMax = 100'000;
 
+enum class ReportForm : uint8_t {
+  kBoth,
+  kProtobuf,  // The positional part is blank, because the receiver is known to ignore it.
+};
+
 // A node's numbers over one second, or over one step of its history.
 struct NodeLoad {
   uint64_t unix_seconds = 0;  // The end of that time.
@@ -38,6 +43,12 @@ struct NodeLoad {
   uint64_t maxmemory_bytes = 0;
   uint64_t keys = 0;
   uint64_t clients = 0;
+  // These two rates are absent if the node runs an older release.
+  std::optional<uint64_t> millierrors;  // Error replies, apart from redirects.
+  std::optional<uint64_t> millievictions;
+  // The greatest lag of one of its replicas during that time. Absent if none was online.
+  std::optional<uint64_t> lag_bytes;
+  std::optional<uint64_t> lag_seconds;
 };
 
 struct LoadHistory {
@@ -70,6 +81,8 @@ struct SlotLoads {
   uint64_t memory_bytes = 0;
   uint64_t maxmemory_bytes = 0;
   std::vector<SlotLoad> slots;  // Ascending.
+  // Present while the last measurement is missing or outdated: the progress of the next one.
+  std::optional<uint8_t> percent_refreshed;
 };
 
 // One key, or all keys of a database that have one prefix.
@@ -102,6 +115,16 @@ struct KeyQuestion {
   // If not 0, the node reports prefixes instead. A prefix ends after this many separators.
   uint32_t depth = 0;
   std::string separators;
+  ReportForm answer_form = ReportForm::kBoth;  // Not sent. Decoding sets it.
+};
+
+// The result of a node's last walk over all its keys. A replica's is empty.
+struct CensusReport {
+  std::optional<uint64_t> measured_seconds_ago;  // Both are as in SlotLoads.
+  std::optional<uint8_t> percent_refreshed;
+  uint64_t keys = 0;
+  uint64_t bytes = 0;
+  std::vector<KeyLoad> prefixes;  // The largest ones.
 };
 
 struct KeyReport {
@@ -109,7 +132,8 @@ struct KeyReport {
   uint64_t seen = 0;   // The keys that this step has looked at.
   uint64_t total = 0;  // All keys of the node.
   uint64_t busy_micros = 0;
-  std::optional<KeyCursor> next;  // Absent at the end of a walk.
+  std::optional<KeyCursor> next;       // Absent at the end of a walk.
+  std::optional<CensusReport> census;  // In the answer to kNotableKeys, unless the node is older.
 };
 
 struct SlowCommand {
@@ -126,6 +150,9 @@ struct SlowReport {
   uint64_t total = 0;
 };
 
+// What is at the other end of a connection between nodes. A later release may send other numbers.
+enum class ClientLink : uint8_t { kNone = 0, kReplica = 1, kPrimary = 2, kRelay = 3, kModule = 4 };
+
 // Some fields of a line of CLIENT LIST.
 struct ClientLoad {
   uint64_t id = 0;
@@ -139,12 +166,14 @@ struct ClientLoad {
   uint64_t idle_seconds = 0;
   uint64_t memory_bytes = 0;
   uint64_t commands = 0;
+  ClientLink link = ClientLink::kNone;
   std::string node;  // Not sent.
 };
 
 struct ClientReport {
   std::vector<ClientLoad> rows;
   uint64_t total = 0;
+  std::optional<uint64_t> links;  // The links among `total`. Absent if the node is older.
 };
 
 // A member asks all members this for the console or the planner. The bus carries `kind` as its
@@ -160,10 +189,14 @@ struct LoadQuestion {
     kNotableKeys = 5,  // A KeyReport with the hottest keys, and the biggest that are known.
     kSlowLog = 6,      // The latest `count` entries.
     kClients = 7,      // The `count` clients with most memory, and as many with most commands.
+    // These two get the copies that a member keeps of the last `count` steps of other members.
+    kAbsentHistories = 8,  // Of all but the members whose ids follow the question.
+    kCallersHistory = 9,
   };
 
   Kind kind = Kind::kHistory;
   uint32_t count = 0;
+  ReportForm answer_form = ReportForm::kBoth;  // Not sent. Decoding sets it.
 
   friend auto operator<=>(const LoadQuestion&, const LoadQuestion&) = default;
 };
@@ -171,12 +204,13 @@ struct LoadQuestion {
 struct MemberAnswer {
   std::string node;  // Its id in hex. Empty for a standalone node.
   std::string report;
+  bool copied = false;  // Another member has kept this part of the node's history.
 };
 using MemberAnswers = std::vector<MemberAnswer>;
 
 // These two exist for the questions and the whole reports above.
 template <typename Report>
-std::string EncodeReport(const Report& report);
+std::string EncodeReport(const Report& report, ReportForm form = ReportForm::kBoth);
 // Absent if `bytes` are malformed.
 template <typename Report>
 std::optional<Report> DecodeReport(std::string_view bytes);

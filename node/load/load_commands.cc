@@ -49,7 +49,8 @@ void LoadKeys(CommandContext& ctx, Args args) {
   const auto question = admin::DecodeReport<admin::KeyQuestion>(args[2]);
   if (!question.has_value()) return ctx.reply().Error(errors::kSyntax);
   if (MayNameAnyKey(ctx, args))
-    ctx.reply().Bulk(admin::EncodeReport(SurveyKeys(ctx.engine(), *question)));
+    ctx.reply().Bulk(
+        admin::EncodeReport(SurveyKeys(ctx.engine(), *question), question->answer_form));
 }
 
 // SERVERLOAD HOTKEYS count

@@ -100,7 +100,7 @@ int Clients(const Invocation& cli, const ListArguments& args) {
       {"commands", &ClientLoad::commands},
       {"age", &ClientLoad::age_seconds},
       {"idle", &ClientLoad::idle_seconds}};
-  const auto [rows, total] = GatherGreatest<ClientReport>(
+  const auto [rows, total, links] = GatherGreatest<ClientReport>(
       ports, args.count, orders.at(args.sort),
       [&](MemberPorts::Member& member, ClientReport* report) {
         return member.AskFor({"CLIENTS", args.sort, absl::StrCat(args.count)}, report);
