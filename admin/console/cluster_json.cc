@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/console/load_json.h"
 #include "admin/diagnosis/check.h"
 #include "admin/diagnosis/check_standalone.h"
 #include "admin/view/json_output.h"
@@ -14,11 +15,6 @@
 
 namespace slotmesh::admin {
 namespace {
-
-template <typename T>
-Json OrNull(const std::optional<T>& value) {
-  return value.has_value() ? Json(*value) : Json();
-}
 
 Json FindingsJson(const std::vector<Finding>& findings) {
   Json list = Json::array();

@@ -9,22 +9,66 @@ namespace {
 
 double FromThousandths(uint64_t value) { return static_cast<double>(value) / 1000; }
 
+// Calls `visit` with the name and the value of each field.
+template <typename Visit>
+void VisitNodeLoad(const NodeLoad& load, Visit visit) {
+  const auto rate = [](std::optional<uint64_t> value) {
+    return value.has_value() ? Json(FromThousandths(*value)) : Json();
+  };
+  visit("unix_seconds", load.unix_seconds);
+  visit("primary", load.primary);
+  visit("requests_per_second", load.requests);
+  visit("hits_per_second", load.hits);
+  visit("misses_per_second", load.misses);
+  visit("bytes_in_per_second", load.bytes_in);
+  visit("bytes_out_per_second", load.bytes_out);
+  visit("cpu_micros_per_second", load.cpu_micros);
+  visit("p50_micros", load.p50_micros);
+  visit("p99_micros", load.p99_micros);
+  visit("memory_bytes", load.memory_bytes);
+  visit("maxmemory_bytes", load.maxmemory_bytes);
+  visit("keys", load.keys);
+  visit("clients", load.clients);
+  visit("errors_per_second", rate(load.millierrors));
+  visit("evictions_per_second", rate(load.millievictions));
+  visit("lag_bytes", OrNull(load.lag_bytes));
+  visit("lag_seconds", OrNull(load.lag_seconds));
+}
+
+Json ClientLinkJson(ClientLink link) {
+  switch (link) {
+    case ClientLink::kNone:
+      return nullptr;
+    case ClientLink::kReplica:
+      return "replica";
+    case ClientLink::kPrimary:
+      return "primary";
+    case ClientLink::kRelay:
+      return "relay";
+    case ClientLink::kModule:
+      return "module";
+  }
+  return "other";
+}
+
 }  // namespace
 
 Json JsonOf(const NodeLoad& load) {
-  return {{"unix_seconds", load.unix_seconds},
-          {"requests_per_second", load.requests},
-          {"hits_per_second", load.hits},
-          {"misses_per_second", load.misses},
-          {"bytes_in_per_second", load.bytes_in},
-          {"bytes_out_per_second", load.bytes_out},
-          {"cpu_micros_per_second", load.cpu_micros},
-          {"p50_micros", load.p50_micros},
-          {"p99_micros", load.p99_micros},
-          {"memory_bytes", load.memory_bytes},
-          {"maxmemory_bytes", load.maxmemory_bytes},
-          {"keys", load.keys},
-          {"clients", load.clients}};
+  Json object;
+  VisitNodeLoad(load, [&](const char* name, const Json& value) { object[name] = value; });
+  return object;
+}
+
+Json NodeLoadRow(const NodeLoad& load) {
+  Json values;
+  VisitNodeLoad(load, [&](const char*, const Json& value) { values.push_back(value); });
+  return values;
+}
+
+Json NodeLoadColumns() {
+  Json names;
+  VisitNodeLoad({}, [&](const char* name, const Json&) { names.push_back(name); });
+  return names;
 }
 
 Json JsonOf(const SlotLoad& load) {
@@ -75,7 +119,9 @@ Json JsonOf(const ClientLoad& client) {
           {"age_seconds", client.age_seconds},
           {"idle_seconds", client.idle_seconds},
           {"memory_bytes", client.memory_bytes},
-          {"commands", client.commands}};
+          {"commands", client.commands},
+          {"internal", client.link != ClientLink::kNone},
+          {"link", ClientLinkJson(client.link)}};
 }
 
 Json JsonOf(const ClusterEvent& event) {

@@ -5,6 +5,7 @@
 #ifndef SLOTMESH_ADMIN_CONSOLE_LOAD_JSON_H_
 #define SLOTMESH_ADMIN_CONSOLE_LOAD_JSON_H_
 
+#include <optional>
 #include <vector>
 
 #include "admin/load/events.h"
@@ -13,7 +14,15 @@
 
 namespace slotmesh::admin {
 
+template <typename T>
+Json OrNull(const std::optional<T>& value) {
+  return value.has_value() ? Json(*value) : Json();
+}
+
 Json JsonOf(const NodeLoad& load);
+// The same fields as a list of values, which keeps long histories small.
+Json NodeLoadRow(const NodeLoad& load);
+Json NodeLoadColumns();
 Json JsonOf(const SlotLoad& load);
 Json JsonOf(const KeyLoad& key);
 Json JsonOf(const SlowCommand& command);

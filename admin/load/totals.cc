@@ -23,11 +23,31 @@ void AddNodeLoad(const NodeLoad& node, NodeLoad* total) {
   total->cpu_micros = std::max(total->cpu_micros, node.cpu_micros);
   total->p50_micros = std::max(total->p50_micros, node.p50_micros);
   total->p99_micros = std::max(total->p99_micros, node.p99_micros);
+  for (const auto rate : {&NodeLoad::millierrors, &NodeLoad::millievictions}) {
+    if (const std::optional<uint64_t> own = node.*rate)
+      total->*rate = (total->*rate).value_or(0) + *own;
+  }
+  total->lag_bytes = std::max(total->lag_bytes, node.lag_bytes);
+  total->lag_seconds = std::max(total->lag_seconds, node.lag_seconds);
   if (!node.primary) return;
   total->primary = true;
   total->memory_bytes += node.memory_bytes;
   total->maxmemory_bytes += node.maxmemory_bytes;
   total->keys += node.keys;
+}
+
+void MergeHistory(const LoadHistory& more, LoadHistory* history) {
+  std::vector<NodeLoad>& steps = history->steps;
+  for (const NodeLoad& step : more.steps) {
+    const auto at = std::ranges::lower_bound(steps, step.unix_seconds, {}, &NodeLoad::unix_seconds);
+    if (at == steps.end() || at->unix_seconds != step.unix_seconds) steps.insert(at, step);
+  }
+}
+
+void DropStepsUntil(int64_t unix_seconds, LoadHistory* history) {
+  std::erase_if(history->steps, [&](const NodeLoad& step) {
+    return std::cmp_less_equal(step.unix_seconds, unix_seconds);
+  });
 }
 
 LoadHistory CombineHistories(absl::Span<const LoadHistory> histories) {
@@ -72,6 +92,33 @@ void AddOverhead(absl::Span<SlotLoads> reports) {
       slot.cpu_error_nanos = std::llround(std::sqrt(error * error + own_error * own_error));
     }
   }
+}
+
+KeyIdentity IdentityOfRow(const KeyLoad& row) { return {row.name, row.database.number, row.slot}; }
+
+void AddSize(const KeyLoad& row, KeyLoad* sum) {
+  sum->keys += row.keys;
+  sum->bytes += row.bytes;
+}
+
+std::vector<KeyLoad> MergePrefixes(const std::vector<KeyLoad>& rows) {
+  std::map<KeyIdentity, size_t> places;
+  std::vector<KeyLoad> merged;
+  for (const KeyLoad& row : rows) {
+    const auto [place, is_new] = places.emplace(IdentityOfRow(row), merged.size());
+    is_new ? merged.push_back(row) : AddSize(row, &merged[place->second]);
+  }
+  return merged;
+}
+
+std::string_view PrefixOf(std::string_view key, std::string_view separators, uint32_t depth) {
+  size_t length = 0;
+  for (; depth > 0; --depth) {
+    const size_t separator = key.find_first_of(separators, length);
+    if (separator == std::string_view::npos) break;
+    length = separator + 1;
+  }
+  return key.substr(0, length);
 }
 
 }  // namespace slotmesh::admin

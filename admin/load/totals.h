@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <functional>
 #include <string>
+#include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -14,9 +16,14 @@
 
 namespace slotmesh::admin {
 
-// Adds up traffic and clients, and the data of primaries. Latency and CPU become those of the worst
-// node.
+// Adds up traffic and clients, and the data of primaries. Latency, CPU and lag become those of the
+// worst node.
 void AddNodeLoad(const NodeLoad& node, NodeLoad* total);
+
+// Adds the steps for whose times `history` has none.
+void MergeHistory(const LoadHistory& more, LoadHistory* history);
+// Removes the steps that ended at `unix_seconds` or earlier.
+void DropStepsUntil(int64_t unix_seconds, LoadHistory* history);
 
 // One step for each time that any history has. Leaves out a last step that some nodes still lack.
 LoadHistory CombineHistories(absl::Span<const LoadHistory> histories);
@@ -24,6 +31,16 @@ LoadHistory CombineHistories(absl::Span<const LoadHistory> histories);
 // Adds to each slot's CPU time its requests' share of the time outside commands. The share is the
 // same on all nodes. A node's own would mislead a plan, because it falls as the node gets busier.
 void AddOverhead(absl::Span<SlotLoads> reports);
+
+// Tells rows apart. The slot tells a whole database from the ordinary one of the same number.
+using KeyIdentity = std::tuple<std::string, uint32_t, slots::Slot>;
+KeyIdentity IdentityOfRow(const KeyLoad& row);
+// Adds the keys and the bytes.
+void AddSize(const KeyLoad& row, KeyLoad* sum);
+// Adds up the rows that have the same prefix and database.
+std::vector<KeyLoad> MergePrefixes(const std::vector<KeyLoad>& rows);
+// `key` up to and including its separator number `depth`, or its last one if it has fewer.
+std::string_view PrefixOf(std::string_view key, std::string_view separators, uint32_t depth);
 
 // Keeps the `count` rows for which `amount` is greatest, in descending order. Ties keep their
 // order.

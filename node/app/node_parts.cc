@@ -127,6 +127,7 @@ Node::Parts::Parts(const Environment& environment)
       load({.engine = engine,
             .accounting = dispatcher.accounting(),
             .clients = clients,
+            .replicas = replication.replicas(),
             .post_after = Delayer(),
             .cpu_micros =
                 [] {

@@ -11,6 +11,7 @@ cc_folder(
         "//node/dispatch",
         "//node/engine",
         "//node/registry",
+        "//node/replication",
         "//node/resp",
         "//node/stats",
         "//slots",

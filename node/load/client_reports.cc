@@ -25,6 +25,13 @@ size_t MeasureClient(const Engine& engine, Client& client) {
   return ClientMemory(client, engine.watches.CountOf(client));
 }
 
+admin::ClientLink LinkOfClient(const Client& client) {
+  if (client.is_replica) return admin::ClientLink::kReplica;
+  if (client.is_primary) return admin::ClientLink::kPrimary;
+  if (client.tunnel != nullptr || client.single.is_proxy) return admin::ClientLink::kRelay;
+  return client.internal ? admin::ClientLink::kModule : admin::ClientLink::kNone;
+}
+
 admin::ClientLoad LoadOfClient(const Engine& engine, Client& client) {
   const auto seconds_since = [&](int64_t then_ms) {
     return static_cast<uint64_t>(std::max<int64_t>(0, engine.now_ms - then_ms) / kMillisPerSecond);
@@ -40,7 +47,8 @@ admin::ClientLoad LoadOfClient(const Engine& engine, Client& client) {
           .age_seconds = seconds_since(client.created_ms),
           .idle_seconds = seconds_since(client.last_interaction_ms),
           .memory_bytes = MeasureClient(engine, client),
-          .commands = client.commands};
+          .commands = client.commands,
+          .link = LinkOfClient(client)};
 }
 
 int64_t RankOf(const Engine& engine, Client& client, ClientOrder order) {
@@ -76,17 +84,21 @@ admin::SlowReport ReportSlowLog(const Engine& engine, size_t count) {
 
 admin::ClientReport ReportClients(const Engine& engine, const ClientTable& clients,
                                   absl::Span<const ClientOrder> orders, size_t count) {
+  std::vector<std::pair<int64_t, Client*>> users;
+  std::vector<std::pair<int64_t, Client*>> links;
+  clients.ForEach([&](Client& client) {
+    (LinkOfClient(client) == admin::ClientLink::kNone ? users : links).emplace_back(0, &client);
+  });
   std::set<Client*> chosen;
-  std::vector<std::pair<int64_t, Client*>> ranked;
-  for (const ClientOrder order : orders) {
-    ranked.clear();
-    clients.ForEach(
-        [&](Client& client) { ranked.emplace_back(RankOf(engine, client, order), &client); });
-    const auto end = ranked.begin() + static_cast<ptrdiff_t>(std::min(count, ranked.size()));
-    std::nth_element(ranked.begin(), end, ranked.end(), std::greater());
-    for (auto one = ranked.begin(); one != end; ++one) chosen.insert(one->second);
+  for (auto* const ranked : {&users, &links}) {
+    const auto end = ranked->begin() + static_cast<ptrdiff_t>(std::min(count, ranked->size()));
+    for (const ClientOrder order : orders) {
+      for (auto& [rank, client] : *ranked) rank = RankOf(engine, *client, order);
+      std::nth_element(ranked->begin(), end, ranked->end(), std::greater());
+      for (auto one = ranked->begin(); one != end; ++one) chosen.insert(one->second);
+    }
   }
-  admin::ClientReport report{.total = clients.size()};
+  admin::ClientReport report{.total = clients.size(), .links = links.size()};
   for (Client* const client : chosen) report.rows.push_back(LoadOfClient(engine, *client));
   return report;
 }

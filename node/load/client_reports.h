@@ -17,7 +17,8 @@ admin::SlowReport ReportSlowLog(const Engine& engine, size_t count);
 
 enum class ClientOrder : uint8_t { kMemory, kCommands, kAge, kIdle };
 
-// The `count` greatest clients in each of the `orders`. Each client is listed once.
+// The `count` greatest clients in each of the `orders`, and as many links between nodes. Each
+// client is listed once.
 admin::ClientReport ReportClients(const Engine& engine, const ClientTable& clients,
                                   absl::Span<const ClientOrder> orders, size_t count);
 

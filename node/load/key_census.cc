@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "admin/load/totals.h"
 #include "slots/base/time_units.h"
 
 namespace slotmesh::node {
@@ -12,10 +13,19 @@ void KeyCensus::Start() {
 }
 
 void KeyCensus::Refresh() {
-  const int64_t rest_ns = std::max(kRestFactor * last_.busy_ns, kRestMillis * kNanosPerMilli);
-  const bool rests =
-      last_.end_ns.has_value() && engine_.clock.MonotonicNanos() - *last_.end_ns < rest_ns;
-  if (!running() && !rests) Start();
+  if (running()) return;
+  if (!last_.end_ns.has_value()) return Start();
+  const int64_t rest_ns = last_.outdated
+                              ? kShortRestFactor * last_.busy_ns
+                              : std::max(kRestFactor * last_.busy_ns, kRestMillis * kNanosPerMilli);
+  const int64_t overdue_ns = engine_.clock.MonotonicNanos() - *last_.end_ns - rest_ns;
+  if (overdue_ns > kOutdatedMillis * kNanosPerMilli) last_.outdated = true;
+  if (overdue_ns >= 0) Start();
+}
+
+void KeyCensus::Invalidate() {
+  last_.outdated = true;
+  if (walk_.has_value()) walk_->outdated = true;
 }
 
 void KeyCensus::Remeasure() {
@@ -30,6 +40,7 @@ void KeyCensus::Step() {
   const int64_t begin_ns = engine_.clock.MonotonicNanos();
   const auto next = WalkKeys(engine_, walk.cursor, [&walk](const MeasuredKey& key) {
     walk.biggest.Add(key);
+    walk.prefixes.Add(key);
     walk.all = {walk.all.keys + 1, walk.all.bytes + key.bytes};
     if (key.slot >= walk.slots.size()) return;
     ++walk.slots[key.slot].keys;
@@ -49,8 +60,27 @@ void KeyCensus::Step() {
 
 std::optional<uint8_t> KeyCensus::percent_measured() const {
   if (awaited_walks_ == 0 || !walk_.has_value()) return std::nullopt;
-  const uint64_t percent = 100 * walk_->all.keys / std::max<uint64_t>(1, engine_.keyspace.size());
-  return awaited_walks_ > 1 ? 0 : std::min<uint64_t>(percent, 99);
+  return awaited_walks_ > 1 ? 0 : PercentWalked();
+}
+
+std::optional<uint8_t> KeyCensus::percent_refreshed() const {
+  if (last_.end_ns.has_value() && !last_.outdated) return std::nullopt;
+  return PercentWalked();
+}
+
+uint8_t KeyCensus::PercentWalked() const {
+  const uint64_t keys = walk_.has_value() ? walk_->all.keys : 0;
+  return std::min<uint64_t>(100 * keys / std::max<uint64_t>(1, engine_.keyspace.size()), 99);
+}
+
+admin::CensusReport KeyCensus::Report() const {
+  admin::CensusReport report{.measured_seconds_ago = age_seconds(),
+                             .percent_refreshed = percent_refreshed(),
+                             .keys = last_.all.keys,
+                             .bytes = last_.all.bytes,
+                             .prefixes = last_.prefixes.rows()};
+  admin::KeepGreatest(kReportedPrefixes, &admin::KeyLoad::bytes, &report.prefixes);
+  return report;
 }
 
 std::optional<uint64_t> KeyCensus::age_seconds() const {

@@ -12,10 +12,10 @@ namespace {
 
 class KeyCensusTest : public testing::Test {
  protected:
-  void Fill(slots::Slot slot, int keys, size_t value_bytes) {
+  void Fill(slots::Slot slot, int keys, size_t value_bytes, const std::string& prefix = "key") {
     Keyspace& keyspace = node_.engine().keyspace;
     for (int i = 0; i < keys; ++i) {
-      const std::string key = StrCat("key", added_++);
+      const std::string key = StrCat(prefix, added_++);
       keyspace.database(0).Insert(keyspace.Hash(key, slot),
                                   Entry::NewString(key, std::string(value_bytes, 'x'), kNoExpiry),
                                   0);
@@ -65,6 +65,34 @@ TEST_F(KeyCensusTest, ASecondCallerGetsAWalkThatBeginsAfterItsCall) {
   census_.Remeasure();
   Finish();
   EXPECT_GT(census_.MeasuredBytes(1), 1'000'000U);
+}
+
+TEST_F(KeyCensusTest, ALargePrefixKeepsItsSumAmongTooManySmallOnes) {
+  Fill(1, 500, 1000, "large:");
+  for (int i = 0; i < 5000; ++i) Fill(1, 1, i % 100, StrCat(i, ":"));
+  census_.Refresh();
+  Finish();
+  const admin::CensusReport report = census_.Report();
+  ASSERT_EQ(report.prefixes.size(), KeyCensus::kReportedPrefixes);
+  EXPECT_EQ(report.prefixes[0].name, "large:");
+  EXPECT_EQ(report.prefixes[0].keys, 500U);
+  EXPECT_EQ(report.keys, 5500U);
+}
+
+TEST_F(KeyCensusTest, AResultIsOutdatedAfterAPauseOrAMove) {
+  const auto is_current_after = [this](int64_t millis) {
+    node_.AdvanceMillis(millis);
+    census_.Refresh();
+    const bool current = !census_.percent_refreshed().has_value();
+    Finish();
+    return current;
+  };
+  EXPECT_FALSE(is_current_after(0));
+  EXPECT_TRUE(is_current_after(KeyCensus::kRestMillis));
+  EXPECT_FALSE(is_current_after(KeyCensus::kRestMillis + KeyCensus::kOutdatedMillis + 1));
+  census_.Invalidate();
+  EXPECT_FALSE(is_current_after(0));
+  EXPECT_TRUE(is_current_after(0));
 }
 
 TEST_F(KeyCensusTest, RefreshRestsBetweenWalks) {

@@ -6,9 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "absl/container/flat_hash_map.h"
 #include "absl/random/uniform_int_distribution.h"
-#include "slots/base/strings.h"
+#include "admin/load/totals.h"
 #include "slots/base/time_units.h"
 
 namespace slotmesh::node {
@@ -61,28 +60,6 @@ void SampleKeys(const Engine& engine, uint64_t count,
     visit(MeasureKey(database, database.SlotOf(HashKey(keyspace, entry.key())), entry));
   }
 }
-
-class PrefixTally {
- public:
-  // Borrows `question`.
-  explicit PrefixTally(const admin::KeyQuestion& question) : question_(question) {}
-
-  void Add(const MeasuredKey& key) {
-    const std::string_view prefix = PrefixOf(key.entry.key(), question_.separators, question_.depth)
-                                        .substr(0, admin::kReportedTextBytesMax);
-    const auto [at, is_new] =
-        places_[key.database.index()].try_emplace(ToAbsl(prefix), rows_.size());
-    if (is_new) rows_.push_back(KeyRow(key.database, key.database.whole() ? key.slot : 0, prefix));
-    ++rows_[at->second].keys;
-    rows_[at->second].bytes += key.bytes;
-  }
-  const std::vector<admin::KeyLoad>& rows() const { return rows_; }
-
- private:
-  const admin::KeyQuestion& question_;
-  std::map<int, absl::flat_hash_map<std::string, size_t>> places_;  // In rows_, by database.
-  std::vector<admin::KeyLoad> rows_;
-};
 
 template <typename Tally>
 admin::KeyReport SurveyWith(const Engine& engine, const admin::KeyQuestion& question, Tally tally) {
@@ -148,18 +125,35 @@ void BiggestKeys::Add(const MeasuredKey& key) {
   std::ranges::push_heap(heap_, std::greater(), &admin::KeyLoad::bytes);
 }
 
-std::string_view PrefixOf(std::string_view key, std::string_view separators, uint32_t depth) {
-  size_t length = 0;
-  for (; depth > 0; --depth) {
-    const size_t separator = key.find_first_of(separators, length);
-    if (separator == std::string_view::npos) break;
-    length = separator + 1;
-  }
-  return key.substr(0, length);
+void PrefixTally::Add(const MeasuredKey& key) {
+  const std::string_view prefix =
+      admin::PrefixOf(key.entry.key(), separators_, depth_).substr(0, admin::kReportedTextBytesMax);
+  scratch_.first = key.database.index();
+  scratch_.second = prefix;
+  admin::KeyLoad& row = rows_[scratch_];
+  if (row.keys == 0) row = KeyRow(key.database, key.database.whole() ? key.slot : 0, prefix);
+  ++row.keys;
+  row.bytes += key.bytes;
+  if (rows_.size() > rows_max_) DropSmallerHalf();
+}
+
+void PrefixTally::DropSmallerHalf() {
+  std::vector<uint64_t> sizes;
+  for (const auto& [place, row] : rows_) sizes.push_back(row.bytes);
+  const auto median = sizes.begin() + std::ssize(sizes) / 2;
+  std::ranges::nth_element(sizes, median);
+  absl::erase_if(rows_, [&](const auto& one) { return one.second.bytes <= *median; });
+}
+
+std::vector<admin::KeyLoad> PrefixTally::rows() const {
+  std::vector<admin::KeyLoad> all;
+  for (const auto& [place, row] : rows_) all.push_back(row);
+  return all;
 }
 
 admin::KeyReport SurveyKeys(const Engine& engine, const admin::KeyQuestion& question) {
-  if (question.depth > 0) return SurveyWith(engine, question, PrefixTally(question));
+  if (question.depth > 0)
+    return SurveyWith(engine, question, PrefixTally(question.separators, question.depth, SIZE_MAX));
   return SurveyWith(engine, question,
                     BiggestKeys(std::min(question.biggest, admin::kReportedRowsMax)));
 }

@@ -7,9 +7,12 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "absl/container/node_hash_map.h"
 #include "absl/functional/function_ref.h"
 #include "admin/load/reports.h"
 #include "node/engine/engine.h"
@@ -47,8 +50,26 @@ class BiggestKeys {
   std::vector<admin::KeyLoad> heap_;  // The smallest one is in front.
 };
 
-// `key` up to and including its separator number `depth`, or its last one if it has fewer.
-std::string_view PrefixOf(std::string_view key, std::string_view separators, uint32_t depth);
+// Adds up the keys that it is shown, by database and prefix (admin::PrefixOf).
+class PrefixTally {
+ public:
+  // Beyond `rows_max` prefixes it forgets the smaller half, so sums may then be too low.
+  PrefixTally(std::string separators, uint32_t depth, size_t rows_max)
+      : separators_(std::move(separators)), depth_(depth), rows_max_(rows_max) {}
+
+  void Add(const MeasuredKey& key);
+  std::vector<admin::KeyLoad> rows() const;  // Unordered.
+
+ private:
+  void DropSmallerHalf();
+
+  std::string separators_;
+  uint32_t depth_;
+  size_t rows_max_;
+  absl::node_hash_map<std::pair<int, std::string>, admin::KeyLoad>
+      rows_;  // By database and prefix.
+  std::pair<int, std::string> scratch_;
+};
 
 admin::KeyReport SurveyKeys(const Engine& engine, const admin::KeyQuestion& question);
 

@@ -34,7 +34,15 @@ void LoadReports::Tick() {
   const int64_t cpu_micros = env_.cpu_micros();
   TickMeter(cpu_micros);
   FollowMode();
-  recorder_.Tick({meter_.requests(), static_cast<uint64_t>(cpu_micros)});
+  LoadRecorder::Work work{meter_.requests(), static_cast<uint64_t>(cpu_micros)};
+  const uint64_t offset = engine_.journal.offset();
+  for (const Replica* const replica : env_.replicas.List()) {
+    if (replica->state() != Replica::State::kOnline || !replica->has_acknowledged()) continue;
+    work.lag_bytes =
+        std::max(work.lag_bytes.value_or(0), offset - std::min(offset, replica->acknowledged()));
+  }
+  if (work.lag_bytes.has_value()) work.lag_seconds = env_.replicas.lag_seconds();
+  recorder_.Tick(work);
 }
 
 void LoadReports::TickMeter(int64_t cpu_micros) {
@@ -63,7 +71,7 @@ void LoadReports::CountAll(int64_t seconds) {
 
 void LoadReports::FollowSlots(const slots::SlotSet& served) {
   meter_.Restart(served - served_);
-  served_ = served;
+  if (std::exchange(served_, served) != served) census_.Invalidate();
 }
 
 void LoadReports::ScheduleCensus() {
@@ -114,7 +122,8 @@ admin::SlotLoads LoadReports::ReportSlots(QuestionKind kind) {
                           .samples = static_cast<uint64_t>(totals.samples),
                           .overhead_nanos = Thousandths(totals.overhead_micros),
                           .memory_bytes = engine_.used_memory_bytes,
-                          .maxmemory_bytes = engine_.config.maxmemory};
+                          .maxmemory_bytes = engine_.config.maxmemory,
+                          .percent_refreshed = census_.percent_refreshed()};
   served_.ForEach([&](slots::Slot slot) {
     const admin::SlotLoad load = LoadOf(slot, /*just_measured=*/kind != QuestionKind::kSlots);
     if (load.keys > 0 || load.millirequests > 0) report.slots.push_back(load);
@@ -139,58 +148,76 @@ admin::KeyReport LoadReports::HotKeys(size_t count) const {
   return report;
 }
 
+admin::KeyReport LoadReports::NotableKeys(size_t count) {
+  admin::KeyReport report = HotKeys(count);
+  report.census.emplace();
+  if (engine_.replication.is_replica || report.total == 0) return report;
+  census_.Refresh();
+  ScheduleCensus();
+  report.census = census_.Report();
+  for (const admin::KeyLoad& key : census_.biggest()) {
+    if (!engine_.keyspace.cluster() || served_.Contains(key.slot)) report.rows.push_back(key);
+  }
+  return report;
+}
+
 std::string LoadReports::Answer(const admin::LoadQuestion& question) {
-  const size_t count = std::min(question.count, admin::kReportedRowsMax);
+  const uint32_t count = std::min(question.count, admin::kReportedRowsMax);
+  const auto encode = [&](const auto& report) {
+    return admin::EncodeReport(report, question.answer_form);
+  };
   switch (question.kind) {
     case QuestionKind::kHistory:
-      return admin::EncodeReport(recorder_.History(count));
+      return encode(recorder_.History(count));
     case QuestionKind::kSlots:
     case QuestionKind::kMeasureSlots:
     case QuestionKind::kMeasuredSlots:
-      return admin::EncodeReport(ReportSlots(question.kind));
-    case QuestionKind::kNotableKeys: {
-      admin::KeyReport report = HotKeys(count);
-      if (engine_.replication.is_replica) return admin::EncodeReport(report);
-      census_.Refresh();
-      ScheduleCensus();
-      for (const admin::KeyLoad& key : census_.biggest()) {
-        if (!engine_.keyspace.cluster() || served_.Contains(key.slot)) report.rows.push_back(key);
-      }
-      return admin::EncodeReport(report);
-    }
+      return encode(ReportSlots(question.kind));
+    case QuestionKind::kNotableKeys:
+      return encode(NotableKeys(count));
     case QuestionKind::kSlowLog:
-      return admin::EncodeReport(ReportSlowLog(engine_, count));
+      return encode(ReportSlowLog(engine_, count));
     case QuestionKind::kClients:
-      return admin::EncodeReport(Clients({ClientOrder::kMemory, ClientOrder::kCommands}, count));
+      return encode(Clients({ClientOrder::kMemory, ClientOrder::kCommands}, count));
+    case QuestionKind::kAbsentHistories:
+    case QuestionKind::kCallersHistory:
+      break;  // They concern other nodes.
   }
   return "";
 }
 
-// The request is an encoded LoadQuestion. The answer is this node's id and its report.
-void LoadReports::ServeToNodes() {
-  engine_.all_nodes->Serve(Topic::kLoad, [this](const AllNodes::Caller&, Args request) {
-    const auto question =
-        request.empty() ? std::nullopt : admin::DecodeReport<admin::LoadQuestion>(request[0]);
-    if (!question.has_value()) return AllNodes::Answer();
-    return AllNodes::Answer{engine_.all_nodes->self().ToHex(), Answer(*question)};
-  });
+// The request's first word is an encoded LoadQuestion.
+admin::MemberAnswers LoadReports::AnswerMember(const slots::NodeId& caller, Args request) {
+  const auto question =
+      request.empty() ? std::nullopt : admin::DecodeReport<admin::LoadQuestion>(request[0]);
+  if (!question.has_value()) return {};
+  if (question->kind == QuestionKind::kCallersHistory)
+    return peers_->CopiesOf(caller, question->count);
+  if (question->kind == QuestionKind::kAbsentHistories)
+    return peers_->CopiesExcept(request.subspan(1), question->count);
+  return {{engine_.all_nodes->self().ToHex(), Answer(*question)}};
 }
 
-void LoadReports::AskAll(const admin::LoadQuestion& question,
-                         std::function<void(admin::MemberAnswers)> done) {
+PeerHistories& LoadReports::ServeToNodes() {
+  peers_ = std::make_unique<PeerHistories>(*engine_.all_nodes, recorder_);
+  engine_.all_nodes->Serve(Topic::kLoad, [this](const AllNodes::Caller& caller, Args request) {
+    return WordsOfAnswers(AnswerMember(caller.node, request));
+  });
+  return *peers_;
+}
+
+void LoadReports::AskAll(const admin::LoadQuestion& question, TakeAnswers done) {
   AllNodes* const nodes = engine_.all_nodes;
-  const admin::MemberAnswer own{nodes == nullptr ? "" : nodes->self().ToHex(), Answer(question)};
+  if (nodes == nullptr) return done({{"", Answer(question)}});
+  if (question.kind == QuestionKind::kHistory) {
+    done = [this, steps = question.count, done](admin::MemberAnswers histories) {
+      peers_->AddAbsent(std::move(histories), steps, done);
+    };
+  }
   const std::string encoded = admin::EncodeReport(question);
   const std::string_view request[] = {encoded};
-  const AllNodes::Ticket ticket = nodes == nullptr ? 0 : nodes->Call(Topic::kLoad, request);
-  if (ticket == 0) return done({own});
-  nodes->Await(ticket, [own, done = std::move(done)](const AllNodes::Answers& answers) {
-    admin::MemberAnswers all = {own};
-    for (const AllNodes::Answer& answer : answers) {
-      if (answer.size() >= 2) all.push_back({answer[0], answer[1]});
-    }
-    done(std::move(all));
-  });
+  admin::MemberAnswers own = AnswerMember(nodes->self(), request);
+  AwaitAnswers(*nodes, nodes->Call(Topic::kLoad, request), std::move(own), std::move(done));
 }
 
 }  // namespace slotmesh::node

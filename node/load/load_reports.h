@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -19,6 +20,9 @@
 #include "node/load/client_reports.h"
 #include "node/load/key_census.h"
 #include "node/load/load_recorder.h"
+#include "node/load/member_answers.h"
+#include "node/load/peer_histories.h"
+#include "node/replication/replicas.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::node {
@@ -31,6 +35,7 @@ class LoadReports {
     Engine& engine;
     CommandAccounting& accounting;
     const ClientTable& clients;
+    const Replicas& replicas;
     std::function<void(std::chrono::nanoseconds, std::function<void()>)> post_after;
     std::function<int64_t()> cpu_micros;  // Of the engine thread.
   };
@@ -40,7 +45,7 @@ class LoadReports {
   // Call `hz` times a second.
   void Tick();
   // A cluster member calls these three. `served` is empty unless the node is a primary.
-  void ServeToNodes();
+  PeerHistories& ServeToNodes();  // The member steps the result.
   void FollowSlots(const slots::SlotSet& served);
   void set_events(const admin::EventHistory* events) { events_ = events; }
 
@@ -58,8 +63,9 @@ class LoadReports {
   // The encoded report. Empty for a question of a later release.
   std::string Answer(const admin::LoadQuestion& question);
   // Asks all live members, and this node. Calls `done` once, perhaps within this call. A member
-  // that is slow or runs an older release is left out. Not within a command.
-  void AskAll(const admin::LoadQuestion& question, std::function<void(admin::MemberAnswers)> done);
+  // that is slow or runs an older release is left out, but copies stand in for its history. Not
+  // within a command.
+  void AskAll(const admin::LoadQuestion& question, TakeAnswers done);
 
  private:
   int64_t MonotonicMillis() const;
@@ -67,6 +73,8 @@ class LoadReports {
   void FollowMode();
   void ScheduleCensus();
   admin::SlotLoads ReportSlots(admin::LoadQuestion::Kind kind);
+  admin::KeyReport NotableKeys(size_t count);
+  admin::MemberAnswers AnswerMember(const slots::NodeId& caller, Args request);
   admin::SlotLoad LoadOf(slots::Slot slot, bool just_measured) const;
 
   const Environment env_;
@@ -74,6 +82,7 @@ class LoadReports {
   LoadMeter& meter_;
   KeyCensus census_;
   LoadRecorder recorder_;
+  std::unique_ptr<PeerHistories> peers_;  // Null outside cluster mode.
   const admin::EventHistory* events_ = nullptr;
   slots::SlotSet served_;
   std::optional<int64_t> metered_ms_;  // Monotonic. The last tick of `meter_`.

@@ -4,6 +4,7 @@
 #ifndef SLOTMESH_NODE_MEMBER_MEMBER_LOAD_H_
 #define SLOTMESH_NODE_MEMBER_MEMBER_LOAD_H_
 
+#include <cstdint>
 #include <memory>
 
 #include "admin/view/cluster_control.h"
@@ -25,10 +26,14 @@ class MemberLoad {
   void Step();
 
  private:
-  const Config& config_;
+  void CopyHistories();
+
+  const Engine& engine_;
   const ClusterState& state_;
   LoadReports& reports_;
   std::shared_ptr<const slots::SlotMap> map_;  // Of the last step.
+  PeerHistories& histories_;
+  int64_t copied_at_seconds_ = 0;
   BalancerThread balancer_;
 };
 

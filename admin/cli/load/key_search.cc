@@ -6,19 +6,6 @@
 #include "admin/load/totals.h"
 
 namespace slotmesh::admin {
-namespace {
-
-// The slot tells a whole database from the ordinary one of the same number.
-std::tuple<std::string, uint32_t, slots::Slot> IdentityOfRow(const KeyLoad& row) {
-  return {row.name, row.database.number, row.slot};
-}
-
-}  // namespace
-
-void AddSize(const KeyLoad& row, KeyLoad* sum) {
-  sum->keys += row.keys;
-  sum->bytes += row.bytes;
-}
 
 void KeySearch::Take(const KeyReport& step) {
   total_ = step.total;
@@ -71,16 +58,6 @@ std::vector<KeyLoad> KeySearch::Rows() const {
   rows.reserve(rows_.size());
   for (const auto& [identity, row] : rows_) rows.push_back(Scaled(row));
   return rows;
-}
-
-std::vector<KeyLoad> MergePrefixes(const std::vector<KeyLoad>& rows) {
-  std::map<std::tuple<std::string, uint32_t, slots::Slot>, size_t> places;
-  std::vector<KeyLoad> merged;
-  for (const KeyLoad& row : rows) {
-    const auto [place, is_new] = places.emplace(IdentityOfRow(row), merged.size());
-    is_new ? merged.push_back(row) : AddSize(row, &merged[place->second]);
-  }
-  return merged;
 }
 
 }  // namespace slotmesh::admin

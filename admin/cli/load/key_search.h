@@ -8,12 +8,11 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <string>
-#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "admin/load/reports.h"
+#include "admin/load/totals.h"
 
 namespace slotmesh::admin {
 
@@ -47,14 +46,9 @@ class KeySearch {
   bool done_ = false;
   uint64_t seen_ = 0;
   uint64_t total_ = 0;
-  std::map<std::tuple<std::string, uint32_t, slots::Slot>, KeyLoad> rows_;
+  std::map<KeyIdentity, KeyLoad> rows_;
   KeyLoad rest_;
 };
-
-// Adds the keys and the bytes.
-void AddSize(const KeyLoad& row, KeyLoad* sum);
-// Adds up the rows that have the same prefix and database.
-std::vector<KeyLoad> MergePrefixes(const std::vector<KeyLoad>& rows);
 
 }  // namespace slotmesh::admin
 
