@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/cli/load/prefix_sample.h"
 #include "admin/load/reports.h"
 #include "admin/load/totals.h"
 
@@ -18,7 +19,8 @@ namespace slotmesh::admin {
 
 class KeySearch {
  public:
-  // `question` says what to look for. The search samples a node that has more than `samples` keys.
+  // `question` says what to look for. The search walks over all keys, unless the node has more than
+  // `samples`.
   KeySearch(KeyQuestion question, std::optional<uint64_t> samples, size_t rows_max)
       : question_(std::move(question)), samples_(samples), rows_max_(rows_max) {}
 
@@ -31,12 +33,13 @@ class KeySearch {
   uint64_t seen() const { return seen_; }
   uint64_t total() const { return total_; }
   uint64_t planned() const { return sampled() ? samples_.value_or(0) : total_; }
-  // The numbers of a sampled prefix are scaled up to all keys.
+  // The numbers of a sampled prefix are estimates for all keys.
   std::vector<KeyLoad> Rows() const;
-  KeyLoad Rest() const { return Scaled(rest_); }
+  KeyLoad Rest() const;
 
  private:
-  KeyLoad Scaled(KeyLoad row) const;
+  void Start();
+  void Add(const KeyLoad& row);
   void DropSmallerHalf();
 
   KeyQuestion question_;
@@ -48,6 +51,7 @@ class KeySearch {
   uint64_t total_ = 0;
   std::map<KeyIdentity, KeyLoad> rows_;
   KeyLoad rest_;
+  std::optional<PrefixSample> prefix_sample_;  // Replaces `rows_` and `rest_`.
 };
 
 }  // namespace slotmesh::admin
