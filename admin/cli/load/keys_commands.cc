@@ -26,7 +26,7 @@ struct KeysArguments {
   bool by_prefix = false;
   bool exact = false;
   int count = 20;
-  int samples = 100'000;
+  int samples = 0;  // 0: all keys.
   int max_load = 10;
   absl::Duration duration = absl::Seconds(10);
   std::string sort;
@@ -56,8 +56,8 @@ std::vector<KeySearch> SearchKeys(const Invocation& cli, const KeysArguments& ar
   const size_t rows_max =
       std::max<size_t>(2 * size_t{kReportedRowsMax}, args.big ? 0 : kKeptPrefixesMax / nodes);
   std::vector<KeySearch> searches(
-      nodes,
-      {question, args.exact ? std::nullopt : std::optional<uint64_t>(args.samples), rows_max});
+      nodes, {question, args.samples == 0 ? std::nullopt : std::optional<uint64_t>(args.samples),
+              rows_max});
   for (;;) {
     std::vector<uint64_t> busy_micros(nodes);
     ports.ForEach([&](MemberPorts::Member& member, size_t i) {
@@ -209,13 +209,12 @@ std::vector<Option> KeysOptions(KeysArguments* args) {
       {.name = "--by-prefix", .value = &args->by_prefix, .help = "The prefixes with most memory"},
       {.name = "--exact",
        .value = &args->exact,
-       .help = "Look at every key, or every request, instead of a sample"},
+       .help = "Count every request for --hot. The other lists are exact without --samples"},
       RowsOption(&args->count, kReportedRowsMax),
       {.name = "--samples",
        .value = &args->samples,
-       .help = "The keys to sample on each node",
+       .help = "Look at only this many random keys of each node, which can miss a big one",
        .range = Option::Range{1, 1e9},
-       .shows_default = true,
        .excludes = "--exact"},
       {.name = "--max-load",
        .value = &args->max_load,
