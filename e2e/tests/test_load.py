@@ -1,5 +1,9 @@
 """slotmesh top, load, keys, slowlog and clients."""
 
+import math
+import time
+
+from harness.console_data import api, slots_by_number
 from harness.modules import module
 from harness.node import Node
 from harness.skewed import SkewedTest, keys_of, repeated, send_all
@@ -79,6 +83,33 @@ class SlotCostTest(SkewedTest):
             wait_until(lambda: leaders(second), 20, "it leads on its new owner", pause=0.2)
         self.narrow("load")
 
+    def test_time_without_a_core_is_no_cpu_time(self) -> None:
+        born = time.monotonic()
+        [node] = self.form(1, options={"cluster-node-timeout": 60_000})
+        node.call("RPUSH", "list", *range(20_000))
+        begin = time.monotonic()
+        with repeated(self.cluster, [("SORT", "list", "LIMIT", 0, 1, "ALPHA")] * 20, 0):
+            for _ in range(30):
+                node.process.pause()
+                time.sleep(0.2)
+                node.process.resume()
+                time.sleep(0.02)
+        seconds = time.monotonic() - begin
+        slot = hash_slot("list")
+        shown = {
+            "load": self.slots()[slot]["cpu_micros_per_second"] / 1e6,
+            "hot": self.json("keys", "--hot")["keys"][0]["cpu_micros_per_second"] / 1e6,
+            "console": slots_by_number(api(node, "slots"))[slot]["cpu_nanos_per_second"] / 1e9,
+        }
+        cpu = node.info("cpu")
+        used = sum(float(cpu[f"used_cpu_{kind}_main_thread"]) for kind in ("user", "sys"))
+        age = time.monotonic() - born
+        # The bounds of an average whose weights fall by a factor of e in 20 seconds.
+        most = 1.1 * used / (20 * -math.expm1(-seconds / 20))
+        least = 0.3 * used * math.exp(-age / 20) / age
+        wrong = {name: cores for name, cores in shown.items() if not least < cores < most}
+        self.assertEqual(wrong, {}, (least, most))
+
     def test_a_modules_values_and_commands_count_and_move(self):
         first, second = self.form(2, options={"loadmodule": module("values")})
         names = keys_of(self.cluster, first, 20)
@@ -126,6 +157,26 @@ class QuestionsTest(SkewedTest):
         self.assertAlmostEqual(session["bytes"] / exact[0]["bytes"], 1, delta=0.02)
         self.assertIn("...", self.narrow("keys", "--big"))
         self.assertIn("--exact", self.narrow("keys", "--by-prefix", "--samples", 10))
+
+    def test_one_huge_key_is_always_found_and_never_scaled_up(self) -> None:
+        node = self.adopt(
+            Node(self.settings, self.home, {"enable-debug-command": "yes"}, cluster=False))
+        node.start()
+        node.call("RPUSH", "queue:jobs", *["x" * 1000] * 5000)
+        [huge] = self.json("keys", "--by-prefix", "--exact")["prefixes"]
+
+        def queues(*words: object) -> list[object]:
+            rows = self.json("keys", "--by-prefix", "--max-load", 100, *words)["prefixes"]
+            return [one for one in rows if one["name"] == "queue:"]
+
+        node.call("DEBUG", "POPULATE", 3000)
+        picked = wait_until(lambda: queues("--samples", 2000), 30, "a sample has the list")
+        self.assertEqual(picked, [huge])
+        node.call("DEBUG", "POPULATE", 300_000)
+        self.assertEqual(queues(), [huge])
+        big = self.json("keys", "--big", "--max-load", 100)
+        self.assertEqual((big["keys"][0]["name"], big["exact"], big["keys_seen"]),
+                         ("queue:jobs", True, 300_001))
 
     def test_top_and_the_hot_keys_show_the_traffic_of_each_shard(self):
         first, second = self.form(2)

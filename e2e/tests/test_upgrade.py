@@ -8,8 +8,9 @@ import unittest
 
 from harness.clients import Traffic
 from harness.cluster import Cluster
+from harness.console_data import api, steps_by_node
 from harness.node import Node, PasswordNode
-from harness.process import attempt, run
+from harness.process import attempt, json_in, run
 from harness.resp import RespError
 from harness.settings import from_environment
 from harness.single_port import SinglePortCluster, SinglePortNode
@@ -105,6 +106,30 @@ class UpgradeTest(E2eTest):
             self.restart(node, self.settings.node_binary)
             self.assertTrue(closed())
             self.assertEqual(sum(each.call("DBSIZE") for each in cluster.nodes), 100)
+
+    def test_both_releases_read_each_others_load_reports(self) -> None:
+        cluster = Cluster(self.settings, self.path("load"), 3, {"appendonly": "yes"})
+        self.start_released(cluster)
+        new, old, _ = cluster.nodes
+        self.restart(new, self.settings.node_binary)
+        run(["redis-cli", "-c", "-p", new.port],
+            stdin="".join(f"SET key:{i} {i}\n" for i in range(100)))
+        if old.call("COMMAND", "INFO", "serverload") == [None]:
+            self.assertEqual(api(new, "history")["answered"], [new.node_id()])
+            return
+        old_tool = os.path.join(os.path.dirname(self.settings.old_node_binary), "slotmesh")
+        for tool in filter(os.path.exists, (old_tool, self.settings.cli_binary)):
+            words = [tool, "--node", new.address, "-o", "json"]
+            for question in ("top --count 1", "load", "clients", "keys --hot"):
+                self.assertEqual(json_in(run([*words, *question.split()]))["missing"], [])
+            prefixes = json_in(run([*words, "keys", "--by-prefix"]))["prefixes"]
+            self.assertEqual([one["keys"] for one in prefixes], [100])
+        for node in (old, new):
+            wait_until(lambda node=node: api(node, "history")["steps"][-1]["keys"] == 100, SECONDS,
+                       f"the charts of {node} cover all members", pause=0.5)
+        steps = steps_by_node(api(new, "history"))
+        self.assertIsNone(steps[old.node_id()][-1]["evictions_per_second"])
+        self.assertEqual(steps[new.node_id()][-1]["evictions_per_second"], 0)
 
     def test_users_are_shared_exactly_when_every_member_knows_how(self) -> None:
         cluster = Cluster(self.settings, self.path("shared"), 3, {"appendonly": "yes"})

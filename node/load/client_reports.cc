@@ -28,7 +28,7 @@ size_t MeasureClient(const Engine& engine, Client& client) {
 admin::ClientLink LinkOfClient(const Client& client) {
   if (client.is_replica) return admin::ClientLink::kReplica;
   if (client.is_primary) return admin::ClientLink::kPrimary;
-  if (client.tunnel != nullptr || client.single.is_proxy) return admin::ClientLink::kRelay;
+  if (client.tunnel != nullptr) return admin::ClientLink::kRelay;
   return client.internal ? admin::ClientLink::kModule : admin::ClientLink::kNone;
 }
 
