@@ -43,8 +43,6 @@ bool IsWanted(const InfoSection& section, Args words);
 // Returns the sections of modules that the words ask for.
 std::string SectionsOfModules(const InfoSource& source, Args words);
 
-// The reply to INFO with these words, on an ordinary port.
-std::string InfoReply(Engine& engine, ServerFamily& family, Args words);
 absl::Span<const InfoSection> InfoSections();
 
 // info_sections.cc

@@ -70,10 +70,6 @@ std::string SectionsOfModules(const InfoSource& source, Args words) {
   return source.family.modules->InfoSections(all ? Args() : words);
 }
 
-std::string InfoReply(Engine& engine, ServerFamily& family, Args words) {
-  return std::string(WriteInfo({engine, family}, words).text());
-}
-
 void Info(CommandContext& ctx, Args args) {
   const InfoSource source{.engine = ctx.engine(),
                           .family = ctx.family<ServerFamily>(),
