@@ -59,32 +59,41 @@ Spool::Spool(std::string folder, const BufferAccount& buffers, std::function<voi
 }
 
 void Spool::Finish() {
-  {
-    const std::lock_guard lock(mutex_);
-    ending_ = true;
-  }
-  called_.notify_one();
-  thread_.Join();
-}
-
-void Spool::Queue(Call call) {
-  {
-    const std::lock_guard lock(mutex_);
-    queued_.Add(BytesOf(call.pieces));
-    queued_due_seals_ += call.kind == Call::Kind::kSealDue ? 1 : 0;
-    calls_.push_back(std::move(call));
-  }
-  thread_.StartOnce();
-  called_.notify_one();
+  writer_.WaitUntilIdle();
+  if (open_ != nullptr) std::exchange(open_, nullptr)->Sync().IgnoreError();
 }
 
 void Spool::Append(uint64_t offset, std::vector<Backlog::Piece> pieces) {
-  Queue({Call::Kind::kAppend, offset, std::move(pieces)});
+  queued_.Add(BytesOf(pieces));
+  writer_.Post([this, offset, pieces = std::move(pieces)]() mutable {
+    const absl::Status written = usage().error.empty() ? Write(offset, pieces) : absl::OkStatus();
+    if (!written.ok()) CloseFile();
+    const uint64_t freed = BytesOf(std::exchange(pieces, {}));
+    const std::lock_guard lock(mutex_);
+    queued_.Release(freed);
+    if (!written.ok()) error_ = std::string(written.message());
+  });
 }
 
-void Spool::Seal(bool due) { Queue({due ? Call::Kind::kSealDue : Call::Kind::kSeal}); }
+void Spool::Seal(bool due) {
+  writer_.Post([this] { CloseFile(); });
+  if (!due) return;
+  {
+    const std::lock_guard lock(mutex_);
+    ++queued_due_seals_;
+  }
+  writer_.Post([this] {
+    std::unique_lock lock(mutex_);
+    for (auto file = files_.rbegin(); file != files_.rend() && !file->due; ++file) file->due = true;
+    --queued_due_seals_;
+    lock.unlock();
+    on_due_();
+  });
+}
 
-void Spool::DropUpTo(uint64_t offset) { Queue({Call::Kind::kDrop, offset}); }
+void Spool::DropUpTo(uint64_t offset) {
+  writer_.Post([this, offset] { DropFiles(offset); });
+}
 
 void Spool::ClearError() {
   const std::lock_guard lock(mutex_);
@@ -113,50 +122,16 @@ void Spool::RemoveOldest() {
   unlink(file.path.c_str());
 }
 
-void Spool::Run() {
-  while (true) {
-    std::unique_lock lock(mutex_);
-    called_.wait(lock, [this] { return ending_ || !calls_.empty(); });
-    if (calls_.empty()) break;
-    Call call = std::move(calls_.front());
-    calls_.pop_front();
-    lock.unlock();
-    Perform(call);
-    const uint64_t written = BytesOf(std::exchange(call.pieces, {}));
-    queued_.Release(written);
-  }
-  if (open_ != nullptr) open_->Sync().IgnoreError();
-}
-
-void Spool::Perform(const Call& call) {
-  if (call.kind == Call::Kind::kDrop) return DropFiles(call.offset);
-  if (call.kind == Call::Kind::kAppend) {
-    const absl::Status written = usage().error.empty() ? Write(call) : absl::OkStatus();
-    if (!written.ok()) CloseFile();
-    const std::lock_guard lock(mutex_);
-    if (!written.ok()) error_ = std::string(written.message());
-    return;
-  }
-  CloseFile();
-  if (call.kind != Call::Kind::kSealDue) return;
-  {
-    const std::lock_guard lock(mutex_);
-    for (auto file = files_.rbegin(); file != files_.rend() && !file->due; ++file) file->due = true;
-    --queued_due_seals_;
-  }
-  on_due_();
-}
-
-absl::Status Spool::Write(const Call& call) {
+absl::Status Spool::Write(uint64_t offset, const std::vector<Backlog::Piece>& pieces) {
   if (open_ == nullptr) {
-    const std::string name = StrCat(next_number_++, "-", call.offset);
+    const std::string name = StrCat(next_number_++, "-", offset);
     auto created = LocalFile::Create(folder_, name);
     if (!created.ok()) return created.status();
     open_ = *std::move(created);
-    opened_ = {.path = StrCat(folder_, "/", name), .begin = call.offset};
+    opened_ = {.path = StrCat(folder_, "/", name), .begin = offset};
   }
   absl::Status status;
-  for (const Backlog::Piece& piece : call.pieces) {
+  for (const Backlog::Piece& piece : pieces) {
     if (status.ok()) status = open_->Append(piece.bytes);
   }
   const std::lock_guard lock(mutex_);

@@ -6,7 +6,7 @@
 #ifndef SLOTMESH_NODE_BACKUP_SPOOL_H_
 #define SLOTMESH_NODE_BACKUP_SPOOL_H_
 
-#include <condition_variable>
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -21,7 +21,7 @@
 #include "node/persist/local_file.h"
 #include "node/replication/backlog.h"
 #include "node/snapshot/buffer_account.h"
-#include "node/threads/lazy_thread.h"
+#include "node/threads/serial_worker.h"
 
 namespace slotmesh::node {
 
@@ -52,7 +52,7 @@ class Spool {
   void DropUpTo(uint64_t offset);
   void ClearError();
   SpoolUsage usage() const;
-  // Writes what is queued, and ends the thread. No call that queues may follow.
+  // Writes and syncs what is queued. No call that queues may follow.
   void Finish();
 
   // --- The uploader's thread. ---
@@ -61,17 +61,7 @@ class Spool {
   void RemoveOldest();
 
  private:
-  struct Call {
-    enum class Kind : uint8_t { kAppend, kSeal, kSealDue, kDrop };
-    Kind kind;
-    uint64_t offset = 0;
-    std::vector<Backlog::Piece> pieces = {};
-  };
-
-  void Queue(Call call);
-  void Run();
-  void Perform(const Call& call);
-  absl::Status Write(const Call& call);
+  absl::Status Write(uint64_t offset, const std::vector<Backlog::Piece>& pieces);
   void CloseFile();
   void DropFiles(uint64_t offset);
 
@@ -83,15 +73,12 @@ class Spool {
   File opened_;
 
   mutable std::mutex mutex_;  // Guards the members below.
-  std::condition_variable called_;
-  BufferCharge queued_;  // The pieces of the calls.
-  std::deque<Call> calls_;
-  std::deque<File> files_;  // Sealed. The due ones come first.
+  BufferCharge queued_;       // The pieces of the calls.
+  std::deque<File> files_;    // Sealed. The due ones come first.
   uint64_t disk_bytes_ = 0;
   size_t queued_due_seals_ = 0;
   std::string error_;
-  bool ending_ = false;
-  LazyThread thread_{[this] { Run(); }};  // Last, because it uses the other members.
+  SerialWorker writer_{std::chrono::minutes(1)};
 };
 
 }  // namespace slotmesh::node

@@ -73,56 +73,17 @@ absl::StatusOr<std::shared_ptr<AppendFile>> CreateAppendFile(const std::string& 
   return OpenForAppending(path, O_TRUNC);
 }
 
-SyncThread::SyncThread() : thread_([this] { Run(); }) {}
-
-SyncThread::~SyncThread() {
-  {
-    const std::lock_guard lock(mutex_);
-    stop_ = true;
-  }
-  changed_.notify_one();
-}
-
 void SyncThread::Begin(std::shared_ptr<AppendFile> file) {
-  if (!thread_.StartOnce()) {
-    status_ = file->Sync();
-    return;
-  }
-  {
+  worker_.Post([this, file = std::move(file)] {
+    const absl::Status status = file->Sync();
     const std::lock_guard lock(mutex_);
-    file_ = std::move(file);
-  }
-  changed_.notify_one();
-}
-
-bool SyncThread::busy() const {
-  const std::lock_guard lock(mutex_);
-  return file_ != nullptr;
-}
-
-void SyncThread::Wait() {
-  std::unique_lock lock(mutex_);
-  idle_.wait(lock, [this] { return file_ == nullptr; });
+    status_ = status;
+  });
 }
 
 absl::Status SyncThread::status() const {
   const std::lock_guard lock(mutex_);
   return status_;
-}
-
-void SyncThread::Run() {
-  std::unique_lock lock(mutex_);
-  while (true) {
-    changed_.wait(lock, [this] { return file_ != nullptr || stop_; });
-    if (file_ == nullptr) return;
-    const std::shared_ptr<AppendFile> file = file_;
-    lock.unlock();
-    const absl::Status status = file->Sync();
-    lock.lock();
-    status_ = status;
-    file_.reset();
-    idle_.notify_one();
-  }
 }
 
 }  // namespace slotmesh::node

@@ -2,7 +2,7 @@
 #ifndef SLOTMESH_NODE_PERSIST_APPEND_FILE_H_
 #define SLOTMESH_NODE_PERSIST_APPEND_FILE_H_
 
-#include <condition_variable>
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <mutex>
@@ -11,7 +11,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "node/threads/lazy_thread.h"
+#include "node/threads/serial_worker.h"
 
 namespace slotmesh::node {
 
@@ -36,30 +36,18 @@ absl::StatusOr<std::shared_ptr<AppendFile>> CreateAppendFile(const std::string& 
 // Syncs one file at a time in the background. All methods on one thread.
 class SyncThread {
  public:
-  SyncThread();
-  // Waits for a sync that is under way.
-  ~SyncThread();
-  SyncThread(const SyncThread&) = delete;
-  SyncThread& operator=(const SyncThread&) = delete;
-
   // Syncs at once if the system refuses the thread. REQUIRES: not busy().
   void Begin(std::shared_ptr<AppendFile> file);
-  bool busy() const;
+  bool busy() const { return worker_.pending() > 0; }
   // Until it is not.
-  void Wait();
+  void Wait() { worker_.WaitUntilIdle(); }
   // Of the last sync that ended.
   absl::Status status() const;
 
  private:
-  void Run();
-
   mutable std::mutex mutex_;
-  std::condition_variable changed_;
-  std::condition_variable idle_;
-  std::shared_ptr<AppendFile> file_;  // To be synced.
   absl::Status status_;
-  bool stop_ = false;
-  LazyThread thread_;  // The last member: it uses the others.
+  SerialWorker worker_{std::chrono::minutes(1)};
 };
 
 }  // namespace slotmesh::node

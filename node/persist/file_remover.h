@@ -6,12 +6,11 @@
 #ifndef SLOTMESH_NODE_PERSIST_FILE_REMOVER_H_
 #define SLOTMESH_NODE_PERSIST_FILE_REMOVER_H_
 
+#include <chrono>
 #include <cstddef>
-#include <mutex>
 #include <string>
-#include <vector>
 
-#include "node/threads/lazy_thread.h"
+#include "node/threads/serial_worker.h"
 
 namespace slotmesh::node {
 
@@ -20,21 +19,11 @@ class FileRemover {
   // Files that wait for the thread; those beyond are freed at once.
   static constexpr size_t kWaitingMax = 64;
 
-  FileRemover();
-  // Waits until all is freed.
-  ~FileRemover();
-  FileRemover(const FileRemover&) = delete;
-  FileRemover& operator=(const FileRemover&) = delete;
-
   // False if there was no such file, or it cannot be removed.
   bool Remove(const std::string& path);
 
  private:
-  void Run();
-
-  std::mutex mutex_;
-  std::vector<int> files_;  // Open, without names: closing one frees it.
-  LazyThread thread_;       // The last member: it uses the others.
+  SerialWorker closer_{std::chrono::seconds(0)};  // Closing a file without a name frees it.
 };
 
 }  // namespace slotmesh::node
