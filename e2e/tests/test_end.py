@@ -122,7 +122,7 @@ class CrashTest(FilesTest):
         node = self.crash({"hide-user-data-from-log": "no"})
         said = log_of(node)
         self.assertIn("crashed by signal: 11", said)
-        self.assertIn("Dispatcher", said.split("STACK TRACE")[1])
+        self.assertIn(" slotmesh::node::Dispatcher::", said.split("STACK TRACE")[1])
         command = said.split("CURRENT COMMAND")[1]
         self.assertIn("addr=127.0.0.1:", command)
         self.assertRegex(command, r"argv\[1\]: 8 bytes: SEGFAULT")

@@ -17,6 +17,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "absl/debugging/internal/demangle.h"
 #include "node/commands/server/server.h"
 #include "node/process/datagram.h"
 #include "node/process/mapped_files.h"
@@ -30,6 +31,7 @@ namespace {
 constexpr int kFatal[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
 constexpr size_t kStackBytes = 128 << 10;
 constexpr int kFramesMax = 100;
+constexpr int kFunctionNameBytes = 768;
 constexpr size_t kArgumentsShown = 16;
 constexpr size_t kArgumentBytesShown = 128;
 constexpr char kEnd[] =
@@ -84,6 +86,15 @@ bool PassAlarmToEngine(siginfo_t info) {
   if (gettid() == getpid() || info.si_code == SI_TKILL) return false;
   info.si_code = info.si_code == SI_KERNEL ? SI_TIMER : SI_QUEUE;
   return syscall(SYS_rt_tgsigqueueinfo, getpid(), getpid(), SIGALRM, &info) == 0;
+}
+
+// absl::Symbolize has the same demangler, which is safe in a signal handler. But it gives no
+// offsets, and reopens the program's file, which an upgrade may have replaced.
+std::array<char, kFunctionNameBytes> Demangled(const char* name) {
+  std::array<char, kFunctionNameBytes> text;
+  if (!absl::debugging_internal::Demangle(name, text.data(), kFunctionNameBytes))
+    std::snprintf(text.data(), text.size(), "%s", name);
+  return text;
 }
 
 }  // namespace
@@ -293,8 +304,8 @@ void CrashReport::WriteStack(Text& text) const {
     const ElfSymbols::Place place = symbols_.Find(address);
     if (place.name != nullptr) {
       text.Line("#%-2d slotmesh-node+0x%llx %s+%llu", i,
-                static_cast<unsigned long long>(symbols_.InFile(address)), place.name,
-                static_cast<unsigned long long>(place.offset));
+                static_cast<unsigned long long>(symbols_.InFile(address)),
+                Demangled(place.name).data(), static_cast<unsigned long long>(place.offset));
     } else if (symbols_.Contains(address)) {
       text.Line("#%-2d slotmesh-node+0x%llx", i,
                 static_cast<unsigned long long>(symbols_.InFile(address)));
@@ -317,8 +328,8 @@ void CrashReport::WriteForeignFrame(Text& text, int number, uintptr_t address) c
                      static_cast<unsigned long long>(place.offset));
   }
   text.Line("#%-2d %s+0x%llx %s+%llu", number, place.path.data(),
-            static_cast<unsigned long long>(symbols.InFile(address)), function.name,
-            static_cast<unsigned long long>(function.offset));
+            static_cast<unsigned long long>(symbols.InFile(address)),
+            Demangled(function.name).data(), static_cast<unsigned long long>(function.offset));
 }
 
 void CrashReport::WriteRegisters(Text& text, const void* context) const {
