@@ -174,7 +174,8 @@ void MigrationManager::BeginImport(const ledger::MovePlan& plan, const slots::No
                                             .reclaimer = parts_.reclaimer,
                                             .is_durable = parts_.is_durable,
                                             .part_sizes = parts_.part_sizes,
-                                            .durability_lag_max = parts_.durability_lag_max};
+                                            .durability_lag_max = parts_.durability_lag_max,
+                                            .buffers = parts_.snapshots.buffers()};
   const auto at = imports_.emplace(
       plan.plan, std::make_unique<SlotImport>(environment, plan, source, known_at));
   std::string reason = ReasonToRefuse();

@@ -100,6 +100,7 @@ class RecordReader {
   absl::StatusOr<bool> Next(Record* record);
   // Bytes that belong to no record read so far.
   size_t unread() const { return buffer_.size() - at_; }
+  size_t memory_bytes() const { return buffer_.capacity(); }
   // True between a Value and its ValueEnd.
   bool within_value() const { return values_open_ > 0; }
   // The bytes with which another reader joins the stream here: the current Time, and the unread

@@ -9,6 +9,11 @@
 namespace slotmesh::node {
 namespace {
 
+// gRPC's read buffer grows to about twice the stream's window, and outlasts the move.
+constexpr uint64_t kLinkMemoryBytesMax = 2 * kStreamWindowBytes + (1 << 20);
+// The frames that wait in the bus and in the machine, which the allocator rounds up.
+constexpr uint64_t kFrameMemoryBytesMax = kStreamWindowBytes * 3 / 2;
+
 MoveStage StageOfTarget(MigrationTarget::Phase phase) {
   switch (phase) {
     case MigrationTarget::Phase::kWaiting:
@@ -25,18 +30,13 @@ MoveStage StageOfTarget(MigrationTarget::Phase phase) {
   return MoveStage::kAborting;
 }
 
-// Evicts as a client's write would. True if the node is still over maxmemory.
-bool IsFull(Engine& engine) {
-  return engine.memory_limit != nullptr &&
-         engine.memory_limit->Enforce() == MemoryLimit::State::kFull;
-}
-
 }  // namespace
 
 SlotImport::SlotImport(Environment environment, const ledger::MovePlan& plan,
                        const slots::NodeId& source, const slots::MapVersion& known_at)
     : env_(std::move(environment)),
       reporter_(env_.engine, env_.history),
+      memory_(env_.buffers),
       machine_(plan),
       source_(source),
       arriving_{machine_.plan().plan, machine_.plan().slots, known_at} {}
@@ -70,6 +70,22 @@ void SlotImport::AbortIfFlushed() {
   if (std::any_of(flushed_.begin(), flushed_.end(), has_keys)) Abort("flushdb came between");
 }
 
+bool SlotImport::AbortIfFull() {
+  MemoryLimit* const limit = env_.engine.memory_limit;
+  if (limit == nullptr || limit->Enforce() != MemoryLimit::State::kFull) return false;
+  Abort("OOM the target has reached its maxmemory");
+  return true;
+}
+
+uint64_t SlotImport::ExemptBytes() const {
+  const uint64_t link = std::min(machine_.received(), kLinkMemoryBytesMax);
+  const uint64_t frames = std::min(machine_.received(), kFrameMemoryBytesMax);
+  if (phase() == MigrationTarget::Phase::kReceiving)
+    return link + frames + MemoryOfString(machine_.reader_bytes());
+  // A cache can evict for the link's buffer after the commit. Any other node would refuse writes.
+  return env_.engine.config.maxmemory_policy == MaxmemoryPolicy::kNoEviction ? 0 : link;
+}
+
 void SlotImport::Abort(std::string_view reason) {
   MigrationTarget::Output out;
   machine_.GiveUp(Now(), reason, &out);
@@ -96,11 +112,7 @@ bool SlotImport::Step(absl::FunctionRef<bool()> out_of_time) {
     Perform(out);
   }
   if (machine_.paused()) return StepPaused(out_of_time);
-  if (!machine_.has_work() || IsAheadOfCopies()) return false;
-  if (IsFull(env_.engine)) {
-    Abort("OOM the target has reached its maxmemory");
-    return false;
-  }
+  if (!machine_.has_work() || IsAheadOfCopies() || AbortIfFull()) return false;
   if (staging_ == nullptr) {
     staging_ = std::make_unique<Staging>(env_.engine, plan().slots, env_.reclaimer);
   }
@@ -114,6 +126,7 @@ bool SlotImport::Step(absl::FunctionRef<bool()> out_of_time) {
 // --- Outputs ---
 
 void SlotImport::Perform(MigrationTarget::Output& out) {
+  memory_.Set(ExemptBytes());
   JournalPieces(out.staged);
   bool lost = false;
   for (std::string& frame : out.frames) lost |= !env_.driver.Send(source_, std::move(frame));
@@ -189,6 +202,7 @@ bool SlotImport::StepPaused(absl::FunctionRef<bool()> out_of_time) {
 // Reports the import as complete once the files and the in-sync replicas have all of it. Returns
 // true if it needs another slice at once.
 bool SlotImport::StepStoring(absl::FunctionRef<bool()> out_of_time) {
+  if (!final_offset_ && AbortIfFull()) return false;
   if (!IsJournaled() && !Rejournal(out_of_time)) return true;
   if (!final_offset_) final_offset_ = env_.engine.journal.data_offset();
   if (env_.is_durable != nullptr && !env_.is_durable(*final_offset_)) return false;

@@ -33,6 +33,7 @@
 #include "node/cluster/migration/target.h"
 #include "node/cluster/serving/cluster_state.h"
 #include "node/engine/engine.h"
+#include "node/snapshot/buffer_account.h"
 #include "slots/base/log.h"
 
 namespace slotmesh::node {
@@ -56,6 +57,7 @@ class SlotImport {
     std::function<bool(uint64_t offset)> is_durable = nullptr;
     PartSizes part_sizes = {};
     uint64_t durability_lag_max = kDurabilityLagMax;
+    BufferAccount buffers = {};  // Exempts the stream from maxmemory.
   };
 
   // `known_at` is the version of a map in which the plan is running. REQUIRES: the history has a
@@ -103,6 +105,9 @@ class SlotImport {
   absl::Time Now() const { return absl::FromUnixNanos(env_.engine.clock.MonotonicNanos()); }
   void Perform(MigrationTarget::Output& out);
   void AbortIfFlushed();
+  // Evicts as a client's write would. Aborts and returns true if the node is still over maxmemory.
+  bool AbortIfFull();
+  uint64_t ExemptBytes() const;
 
   // True if every reader of the journal, the newest copy included, gets all that is staged so far.
   bool IsJournaled() const;
@@ -119,6 +124,7 @@ class SlotImport {
 
   const Environment env_;
   MoveReporter reporter_;
+  BufferCharge memory_;
   MigrationTarget machine_;
   const slots::NodeId source_;
   const StagedPlan arriving_;  // The arguments of BEGIN.

@@ -72,6 +72,7 @@ void MigrationTarget::Apply(absl::Time now, RecordSink& sink, absl::FunctionRef<
       }
       StageFrame(out);
       queue_.clear();
+      std::exchange(reader_, {});  // An assignment would keep the buffer.
       phase_ = Phase::kStoring;
       return;
     } else if (const absl::Status status = sink.Apply(record); !status.ok()) {

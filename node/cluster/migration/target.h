@@ -69,6 +69,7 @@ class MigrationTarget {
   const std::string& reason() const { return reason_; }
   bool has_work() const { return phase_ == Phase::kReceiving && !queue_.empty() && !paused(); }
   uint64_t received() const { return received_; }
+  size_t reader_bytes() const { return reader_.memory_bytes(); }
 
   // A frame from the source's process.
   void OnFrame(absl::Time now, const MigrationFrame& frame, Output* out);
