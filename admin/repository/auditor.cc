@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "admin/repository/stored_file.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -13,15 +14,53 @@ constexpr uint64_t kNamesPerRequest = 1000;  // The page size of S3's listings.
 constexpr uint64_t kFullAuditRequestsMin = 6;
 constexpr uint64_t kBytesPerName = 256;
 
+uint64_t RequestsFor(const ShardObjects& objects) {
+  return kFullAuditRequestsMin + objects.names / kNamesPerRequest + objects.bases.size() +
+         objects.states.size();
+}
+
+// True if the shard's last announced state has no slot. That spares the listing of a drained shard.
+absl::StatusOr<bool> EndsWithoutSlots(Repository& repository, const std::string& shard) {
+  const std::string folder = ShardFolders(shard).states;
+  ASSIGN_OR_RETURN(const std::vector<std::string> names, repository.List(folder));
+  std::optional<Segment> last;
+  for (const std::string& name : names) last = std::max(last, Segment::Parse(name));
+  if (!last.has_value()) return false;
+  const auto changes =
+      ReadRecord<std::vector<StateChange>>(repository, StrCat(folder, "/", last->Name()));
+  if (!changes.ok() && !IsFaultOfObject(changes.status())) return changes.status();
+  return changes.ok() && !changes->empty() && changes->back().state.slots.empty();
+}
+
+absl::Status FindStranger(Repository& repository, const std::vector<std::string>& owners,
+                          Audit* audit) {
+  ASSIGN_OR_RETURN(const std::vector<std::string> shards, repository.List(kShardsFolder));
+  ++audit->requests;
+  for (const std::string& shard : shards) {
+    if (!IsShardName(shard) || std::ranges::binary_search(owners, shard)) continue;
+    ASSIGN_OR_RETURN(const bool drained, EndsWithoutSlots(repository, shard));
+    audit->requests += 2;
+    if (drained) continue;
+    ASSIGN_OR_RETURN(ShardObjects objects, ReadShardObjects(repository, shard));
+    audit->requests += RequestsFor(objects);
+    audit->listing_bytes = std::max(audit->listing_bytes, objects.names * kBytesPerName);
+    const ShardLog log(std::move(objects));
+    const std::optional<ShardLog::Cut> end = log.Find(log.LastRestorable());
+    if (end.has_value() && !end->state->slots.empty() && end->ms > audit->stranger.last_ms)
+      audit->stranger = {shard, end->ms};
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<Audit> AuditFully(Repository& repository, const AuditRequest& request) {
-  absl::StatusOr<ShardObjects> objects = ReadShardOutline(repository, request.shard);
-  if (!objects.ok()) return objects.status();
-  Audit audit{.requests = kFullAuditRequestsMin + objects->names / kNamesPerRequest +
-                          objects->bases.size() + objects->states.size(),
-              .listing_bytes = objects->names * kBytesPerName};
-  const ShardLog log(*std::move(objects));
+  Audit audit;
+  if (!request.owners.empty()) RETURN_IF_ERROR(FindStranger(repository, request.owners, &audit));
+  ASSIGN_OR_RETURN(ShardObjects objects, ReadShardOutline(repository, request.shard));
+  audit.requests += RequestsFor(objects);
+  audit.listing_bytes = std::max(audit.listing_bytes, objects.names * kBytesPerName);
+  const ShardLog log(std::move(objects));
   const Segment& last = request.uploaded.back();
   audit.own = log.Summarize(last.run);
   const std::optional<ShardLog::Cut> cut = log.Find(last.last_ms);
@@ -57,7 +96,9 @@ absl::StatusOr<bool> Auditor::ConfirmLog(Repository& repository,
   // Each run has states in its first segment. They exist without it if its primary died in between.
   const auto states = repository.List(folders.states);
   if (!states.ok()) return states.status();
+  size_t claims = 0;
   for (const std::string& name : *states) {
+    if (RunClaim::Parse(name).value_or(RunClaim()).run == end.run && ++claims > 1) return false;
     const std::optional<Segment> segment = Segment::Parse(name);
     found = segment.has_value() && segment->run > end.run ? has(*segment) : false;
     if (!found.ok()) return found;

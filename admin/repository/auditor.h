@@ -21,6 +21,14 @@ struct AuditRequest {
   std::string shard;
   std::vector<Segment> uploaded;  // The latest uploads of one run, in order. Not empty.
   bool full = false;
+  // The shards that own slots, sorted. If given, a full audit also looks for a Stranger.
+  std::vector<std::string> owners = {};
+};
+
+// A shard that has slots at the end of its log, but none in the auditing node's map.
+struct Stranger {
+  std::string shard;
+  int64_t last_ms = 0;
 };
 
 struct Audit {
@@ -35,6 +43,7 @@ struct Audit {
   int64_t unbroken_since_ms = 0;  // With `base`, all moments from this one on were restorable.
   uint64_t requests = 0;
   uint64_t listing_bytes = 0;  // An estimate of its memory.
+  Stranger stranger = {};      // The one that has recorded last.
 };
 
 absl::StatusOr<Audit> AuditFully(Repository& repository, const AuditRequest& request);

@@ -11,6 +11,7 @@ namespace slotmesh::backup {
 namespace {
 
 constexpr size_t kRunNumbers = 3;
+constexpr size_t kClaimNumbers = kRunNumbers + 1;
 constexpr size_t kSegmentNumbers = kRunNumbers + 5;
 constexpr size_t kBaseNumbers = kRunNumbers + 3;
 constexpr size_t kPieceNumbers = kBaseNumbers + 1;
@@ -62,9 +63,18 @@ std::string BaseName::Name() const {
   return StrCat(position.run.Text(), "-", position.offset, "-", ms, "-", token);
 }
 
+std::optional<RunClaim> RunClaim::Parse(std::string_view name) {
+  const std::vector<int64_t> n = NumbersOf(name);
+  if (n.size() != kClaimNumbers) return std::nullopt;
+  return RunClaim{RunOf(n), static_cast<uint64_t>(n[3])};
+}
+
+std::string RunClaim::Name() const { return StrCat(run.Text(), "-", recorder); }
+
 std::optional<Position> EndOfObject(std::string_view name) {
   // An interrupted write to a folder leaves a file with a suffix.
   const std::vector<int64_t> n = NumbersOf(name.substr(0, name.find('.')));
+  if (n.size() == kClaimNumbers) return Position{RunOf(n), INT64_MAX};
   if (n.size() == kSegmentNumbers) return Position{RunOf(n), static_cast<uint64_t>(n[4])};
   if (n.size() != kBaseNumbers && n.size() != kPieceNumbers) return std::nullopt;
   return Position{RunOf(n), static_cast<uint64_t>(n[3])};

@@ -69,6 +69,16 @@ struct BaseName {
   friend auto operator<=>(const BaseName&, const BaseName&) = default;
 };
 
+// An empty object in ShardFolders::states, which precedes all that a primary stores of a run. Two
+// claims of one run show that two primaries have begun it in the same millisecond.
+struct RunClaim {
+  static std::optional<RunClaim> Parse(std::string_view name);
+  std::string Name() const;
+
+  RunId run;
+  uint64_t recorder = 0;
+};
+
 // The last position that an object in one of a shard's folders is about.
 std::optional<Position> EndOfObject(std::string_view name);
 

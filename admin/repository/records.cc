@@ -61,6 +61,7 @@ void Fields(Visit& visit, ShardState& x) {
   visit("resumes", x.resumes);
   visit("resumed", x.resumed, /*may_lack=*/true);
   visit("clock_step_ms", x.clock_step_ms, /*may_lack=*/true);
+  visit("recorder", x.recorder, /*may_lack=*/true);
 }
 
 template <typename Visit>

@@ -45,6 +45,7 @@ struct ShardState {
   std::optional<Position> resumed;
   // The wall clock jumped by this much, in either direction, just before the run.
   std::optional<int64_t> clock_step_ms;
+  uint64_t recorder = 0;  // The primary's random token for its RunClaim. 0: it makes none.
 
   friend bool operator==(const ShardState&, const ShardState&) = default;
 };

@@ -27,7 +27,58 @@ bool WasEmptiedAfter(const ShardLog& log, int64_t ms, const ShardState& newest) 
   return emptied;
 }
 
-// The cut of each shard that has one, with the newest map first. Empty if one is lacking.
+// The next state counts too, because a primary that is down or cut off misses a new shard.
+bool Knows(const Part& one, const Part& other) {
+  if (std::ranges::binary_search(one.cut.state->shards, other.log->shard())) return true;
+  const ShardState* const next = one.log->StateAfter(one.cut);
+  return next != nullptr && std::ranges::binary_search(next->shards, other.log->shard());
+}
+
+// A shard of a copy lists shards of the original, which do not know it.
+bool IsDisowned(const Part& one, const std::vector<Part>& cuts) {
+  return std::ranges::any_of(cuts, [&one](const Part& other) {
+    return std::ranges::binary_search(one.cut.state->shards, other.log->shard()) &&
+           !Knows(other, one);
+  });
+}
+
+// Keeps the longest recorded shard that no other one disowns, and all that it knows, directly or
+// through others. Turns the other cuts into overlays, because a new shard may import a slot key by
+// key before any map lists it.
+void DemoteStrangers(std::vector<Part>& cuts) {
+  std::multimap<int64_t, Part*> oldest_first;
+  for (Part& one : cuts) {
+    if (!one.cut.state->slots.empty())
+      oldest_first.emplace(one.log->Summarize(one.cut.run).lineage_start_ms, &one);
+  }
+  const auto anchor = std::ranges::find_if(
+      oldest_first, [&cuts](const auto& one) { return !IsDisowned(*one.second, cuts); });
+  if (anchor == oldest_first.end()) return;
+  for (Part& one : cuts) one.overlay = &one != anchor->second;
+  std::vector<const Part*> members = {anchor->second};
+  for (size_t i = 0; i < members.size(); ++i) {
+    for (Part& one : cuts) {
+      if (!one.overlay || !Knows(*members[i], one)) continue;
+      one.overlay = false;
+      members.push_back(&one);
+    }
+  }
+}
+
+// True if the map of one of the `cuts` has listed the shard up to its moment.
+bool WasMember(const ShardLog& log, const std::vector<Part>& cuts) {
+  return std::ranges::any_of(cuts, [&log](const Part& member) {
+    bool listed = false;
+    member.log->ForEachStateBefore(member.cut.ms, [&](const StateChange& change) {
+      listed = std::ranges::binary_search(change.state.shards, log.shard());
+      return !listed;
+    });
+    return listed;
+  });
+}
+
+// The cut of each shard that has one, with the newest map first and the overlays last. Empty if one
+// is lacking.
 std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
   std::vector<Part> cuts;
   std::vector<std::string> shards;
@@ -41,8 +92,10 @@ std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
     cuts.push_back({.log = &log, .cut = *cut});
     shards.push_back(log.shard());
   }
-  std::ranges::stable_sort(cuts, std::greater(),
-                           [](const Part& one) { return one.cut.state->map_version(); });
+  DemoteStrangers(cuts);
+  std::ranges::stable_sort(cuts, std::greater(), [](const Part& one) {
+    return std::pair(!one.overlay, one.cut.state->map_version());
+  });
   if (cuts.empty()) return {};
   const ShardState& newest = *cuts[0].cut.state;
   for (const ShardLog* const log : without_cut) {
@@ -150,11 +203,14 @@ std::vector<TimeRange> RestorableRanges(absl::Span<const ShardLog> logs) {
 absl::StatusOr<RestorePlan> PlanRestore(absl::Span<const ShardLog> logs, int64_t ms) {
   RestorePlan plan{.parts = CutsAt(logs, ms)};
   if (plan.parts.empty()) return absl::FailedPreconditionError("a shard has not recorded it");
+  for (const Part& part : plan.parts)
+    plan.skew_ms = std::max(plan.skew_ms, part.cut.state->skew_ms);
+  std::vector<Part> overlays = plan.parts;
+  std::erase_if(plan.parts, [](const Part& part) { return part.overlay; });
   slots::SlotSet missing = plan.parts[0].cut.state->assigned;
   DisplacedSlots displaced;
   for (Part& part : plan.parts) {
     const ShardState& state = *part.cut.state;
-    plan.skew_ms = std::max(plan.skew_ms, state.skew_ms);
     part.slots = state.slots & missing;
     missing -= part.slots;
     for (const slots::Slot slot : state.open) {
@@ -162,8 +218,8 @@ absl::StatusOr<RestorePlan> PlanRestore(absl::Span<const ShardLog> logs, int64_t
       part.slots.Remove(slot);
     }
   }
-  if (!missing.empty()) {
-    for (const ShardLog& log : logs) FindSources(log, ms, missing, &displaced);
+  for (const ShardLog& log : logs) {
+    if (!missing.empty() && WasMember(log, plan.parts)) FindSources(log, ms, missing, &displaced);
   }
   for (const auto& [slot, source] : displaced) missing.Remove(slot);
   if (!missing.empty()) {
@@ -171,7 +227,6 @@ absl::StatusOr<RestorePlan> PlanRestore(absl::Span<const ShardLog> logs, int64_t
         StrCat("no shard's log has the slots ", missing.ToString(), " at that moment"));
   }
   const int64_t slack_ms = plan.skew_ms + kUnmeasuredSkewMillis;
-  std::vector<Part> overlays = plan.parts;
   for (Part& overlay : overlays) overlay = {overlay.log, overlay.cut, {}, /*overlay=*/true};
   for (auto& [slot, source] : displaced) {
     if (Lists(source.state->open, slot)) PrecedeTarget(slot, ms - slack_ms, &source);

@@ -2,6 +2,8 @@
 //
 // The shards' clocks differ, so a slot that is moving may be in two cuts or in none. The later map
 // wins in the first case. In the second, the slot is taken from its source just before it left.
+// A shard that only a copy of the cluster has gives no slot (SAFETY 50).
+//
 // Pure functions. Times are Unix milliseconds.
 #ifndef SLOTMESH_ADMIN_REPOSITORY_RESTORE_PLAN_H_
 #define SLOTMESH_ADMIN_REPOSITORY_RESTORE_PLAN_H_

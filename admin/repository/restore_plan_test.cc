@@ -3,6 +3,7 @@
 #include <array>
 #include <random>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "gtest/gtest.h"
@@ -113,6 +114,38 @@ TEST(RestorePlanTest, AShardWhoseLogEndsWithItsLastSlotLeavesNoGap) {
   EXPECT_EQ(plan->parts[1].cut.ms, 19);
   // A log that ends while its shard has slots still leaves a gap.
   EXPECT_FALSE(PlanRestore({logs[0], ShardLog(HandOver("b", 40, 20))}, 25).ok());
+}
+
+// A shard x that has slot 1 in a later map.
+ShardLog NewShard(const std::vector<std::string>& shards) {
+  ShardObjects objects = HandOver("x", 50, 50);
+  objects.states.clear();
+  objects.bases[0].manifest.state.sequence = 9;
+  objects.bases[0].manifest.state.shards = shards;
+  return ShardLog(objects);
+}
+
+std::string GiverOfSlot1(const std::vector<ShardLog>& logs, int64_t ms) {
+  const RestorePlan plan = PlanRestore(logs, ms).value();
+  for (const RestorePlan::Part& part : plan.parts) {
+    if (part.slots.Contains(1)) return part.log->shard();
+  }
+  return "";
+}
+
+TEST(RestorePlanTest, Safety50AShardOfACopyGivesNoSlotAndCausesNoGap) {
+  const std::vector<ShardLog> logs = {NewShard({"a", "x", "y"}), ShardLog(HandOver("a", 30, 50)),
+                                      ShardLog(HandOver("b", 20, 20))};
+  EXPECT_EQ(GiverOfSlot1(logs, 10), "b");
+  EXPECT_EQ(GiverOfSlot1(logs, 25), "b");  // The slot is in no cut of the original.
+  EXPECT_EQ(GiverOfSlot1(logs, 40), "a");
+}
+
+TEST(RestorePlanTest, ANewShardCountsBeforeItsSourceLearnsOfTheMove) {
+  ShardObjects source = HandOver("a", 30, 50);
+  std::swap(source.bases[0].manifest.state, source.states[0].changes[0].state);
+  source.states[0].changes[0].state.shards = {"a", "x"};
+  EXPECT_EQ(GiverOfSlot1({ShardLog(source), NewShard({"a", "x"})}, 10), "x");
 }
 
 TEST(RestorePlanTest, ASlotThatNoLogHasIsAnError) {

@@ -45,6 +45,7 @@ ShardLog::ShardLog(ShardObjects objects, bool with_discarded)
     run.states.push_back({base.name.position.offset, base.name.ms, base.manifest.state});
     run.bases.push_back(std::move(base));
   }
+  for (const RunClaim& claim : objects.claims) ++runs[claim.run].claims;
   for (auto& [id, run] : runs) {
     if (run.segments.empty()) continue;
     run.id = id;
@@ -214,6 +215,7 @@ std::optional<ShardLog::Place> ShardLog::PlaceOf(size_t run, uint64_t offset) co
 const Base* ShardLog::WalkToBase(Place place, uint64_t limit, std::vector<Step>* steps) const {
   while (true) {
     const Run& run = runs_[place.run];
+    if (run.claims > 1) return nullptr;
     const uint64_t span_begin = run.span_begin[place.segment];
     const auto base = std::find_if(run.bases.rbegin(), run.bases.rend(), [&](const Base& one) {
       const uint64_t offset = one.name.position.offset;
@@ -279,6 +281,16 @@ void ShardLog::ForEachStateBefore(int64_t ms,
       if (run.states[i].ms < tenures_[t].first_ms) break;
     }
   }
+}
+
+const ShardState* ShardLog::StateAfter(const Cut& cut) const {
+  const Tenure* const tenure = TenureAt(cut.ms);
+  const Run& run = runs_[tenure->run];
+  const auto next = std::ranges::upper_bound(run.states, cut.ms, {}, &StateChange::ms);
+  if (next != run.states.end()) return &next->state;
+  const Tenure* const later = TenureAt(tenure->last_ms + 1);
+  if (later == nullptr || !Adjoins(run, runs_[later->run])) return nullptr;
+  return &runs_[later->run].states.front().state;
 }
 
 std::vector<int64_t> ShardLog::Breakpoints() const {
@@ -368,6 +380,7 @@ ShardLog::RunSummary ShardLog::Summarize(const RunId& id) const {
   RunSummary summary{id, id.start_ms};
   std::optional<size_t> run = IndexOf(id);
   if (run.has_value()) summary.last_ms = runs_[*run].segments.back().last_ms;
+  summary.mixed = run.has_value() && runs_[*run].claims > 1;
   for (; run.has_value(); run = runs_[*run].previous)
     summary.lineage_start_ms = std::min(summary.lineage_start_ms, runs_[*run].id.start_ms);
   return summary;
@@ -385,7 +398,6 @@ std::optional<RunId> ShardLog::RivalOf(const RunId& id) const {
 }
 
 std::optional<int64_t> ShardLog::MomentBefore(int64_t recorded_ms) const {
-  constexpr int64_t kSegmentMillisMax = 60'000;  // Twice the longest backup-upload-interval.
   // A run that follows a greater one was recorded before it, by a clock that was ahead.
   std::vector<Tenure> in_order;
   for (const Tenure& tenure : tenures_) {
@@ -397,7 +409,7 @@ std::optional<int64_t> ShardLog::MomentBefore(int64_t recorded_ms) const {
     size_t i =
         CountWhile(segments, [&](const Segment& one) { return one.last_ms <= tenure->last_ms; });
     while (i-- > 0 && segments[i].last_ms >= tenure->first_ms) {
-      if (ms - segments[i].last_ms <= kSegmentMillisMax) recorded_ms -= ms - segments[i].last_ms;
+      if (ms - segments[i].last_ms <= kUploadLagMillisMax) recorded_ms -= ms - segments[i].last_ms;
       ms = segments[i].last_ms;
       if (recorded_ms <= 0) return ms;
     }

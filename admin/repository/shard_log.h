@@ -23,6 +23,9 @@
 
 namespace slotmesh::backup {
 
+// A running recording stores a segment within this time, twice the longest backup-upload-interval.
+inline constexpr int64_t kUploadLagMillisMax = 60'000;
+
 class ShardLog {
  public:
   // The data at the last mark up to `ms`. It points into the log.
@@ -56,6 +59,7 @@ class ShardLog {
     RunId id;
     int64_t lineage_start_ms = 0;
     int64_t last_ms = 0;
+    bool mixed = false;  // It has the objects of two primaries, so no restore uses it.
   };
 
   explicit ShardLog(ShardObjects objects, bool with_discarded = false);
@@ -70,6 +74,8 @@ class ShardLog {
 
   // Visits the states up to `ms`, the latest first, until `visit` returns false.
   void ForEachStateBefore(int64_t ms, absl::FunctionRef<bool(const StateChange&)> visit) const;
+  // The state that follows the cut's, unless the shard's history breaks first. May be null.
+  const ShardState* StateAfter(const Cut& cut) const;
   // Sorted. Between two of these times, Find() gives the same state, or always nothing.
   std::vector<int64_t> Breakpoints() const;
   // The last moment that was recorded, whether it is restorable or not. 0 if there is none.
@@ -106,6 +112,7 @@ class ShardLog {
     std::optional<size_t> parent;     // The index of the run that it continues.
     std::optional<size_t> previous;   // In its lineage: `parent`, or the run before its restart.
     bool starts_stale = false;
+    size_t claims = 0;
     uint64_t fork = 0;            // The offset at which it does.
     uint64_t limit = UINT64_MAX;  // The fork of its successor.
     bool discarded = false;

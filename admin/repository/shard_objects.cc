@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "admin/repository/stored_file.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -95,6 +96,9 @@ absl::StatusOr<ShardObjects> ShardReader::Read(StatesToRead wanted) && {
   std::ranges::sort(with_states);
   std::ranges::sort(states);
   std::ranges::sort(pieces);
+  for (const std::string& name : states) {
+    if (const auto claim = RunClaim::Parse(name)) objects_.claims.push_back(*claim);
+  }
   for (const std::string& name : bases) {
     const std::optional<BaseName> base = BaseName::Parse(name);
     const absl::Status added = base.has_value() ? AddBase(*base, pieces) : absl::OkStatus();
@@ -109,6 +113,13 @@ absl::StatusOr<ShardObjects> ShardReader::Read(StatesToRead wanted) && {
   }
   if (!failure_.ok()) return failure_;
   return std::move(objects_);
+}
+
+absl::Status StoreClaim(Repository& repository, const std::string& shard, const RunClaim& claim) {
+  if (claim.recorder == 0) return absl::OkStatus();
+  const std::string name = StrCat(ShardFolders(shard).states, "/", claim.Name());
+  ASSIGN_OR_RETURN(const bool stored, repository.Has(name));
+  return stored ? absl::OkStatus() : repository.Put(name, "");
 }
 
 }  // namespace
@@ -130,15 +141,20 @@ absl::Status StoreSegment(Repository& repository, const SegmentContent& content)
   const ShardFolders folders(content.shard);
   const std::string name = content.segment.Name();
   // A segment with another id looks sound in a listing. If this node then dies, none rewrites it.
-  absl::Status status = repository.CheckIdentity();
-  if (status.ok() && content.segment.has_states)
-    status = repository.Put(StrCat(folders.states, "/", name), ToJson(content.states));
-  if (status.ok())
-    status = repository.Put(StrCat(folders.log, "/", name), content.bytes, Compression::kZstd);
-  return status.ok() ? repository.CheckIdentity() : status;
+  RETURN_IF_ERROR(repository.CheckIdentity());
+  if (!content.states.empty()) {
+    const RunClaim claim{content.segment.run, content.states.front().state.recorder};
+    RETURN_IF_ERROR(StoreClaim(repository, content.shard, claim));
+    RETURN_IF_ERROR(repository.Put(StrCat(folders.states, "/", name), ToJson(content.states)));
+  }
+  RETURN_IF_ERROR(
+      repository.Put(StrCat(folders.log, "/", name), content.bytes, Compression::kZstd));
+  return repository.CheckIdentity();
 }
 
 absl::Status StoreManifest(Repository& repository, const Base& base) {
+  const ShardState& state = base.manifest.state;
+  RETURN_IF_ERROR(StoreClaim(repository, state.shard, {base.name.position.run, state.recorder}));
   return repository.Put(base.ManifestName(), ToJson(base.manifest));
 }
 

@@ -41,6 +41,7 @@ struct ShardObjects {
   std::vector<Segment> segments = {};
   std::vector<Base> bases = {};
   std::vector<States> states = {};
+  std::vector<RunClaim> claims = {};
   // The errors of the bases and segments that are left out, because a part is damaged or missing.
   std::vector<absl::Status> faults = {};
   int64_t damaged_ms = 0;  // The last mark of those segments, in Unix milliseconds.

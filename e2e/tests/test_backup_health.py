@@ -10,6 +10,7 @@ from harness.backups import QUICK, BackupTest, moment_text, seconds_of
 from harness.disks import FaultyDisk
 from harness.resp import RespError
 from harness.shifted_clock import ShiftedClock
+from harness.slot_moves import begin_move
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
 from harness.waits import SLOWNESS, wait_until
@@ -210,6 +211,30 @@ class RivalsAndClocksTest(BackupTest):
         wait_until(lambda: self.rows("discarded"), 20, "the copy is outranked", pause=0.1)
         self.assertEqual(self.restored("--at", moment), [b"1", b"2"])
         self.assertEqual(self.restored("--at", moment, "--with-discarded"), [None, None])
+
+    def test_a_new_shard_of_a_copy_is_reported_and_gives_no_slot_to_a_restore(self) -> None:
+        live, = self.form(1, options=QUICK)
+        self.backup("start")
+        copy, added = self.make_node(QUICK), self.make_node(QUICK)
+        live.process.pause()
+        shutil.copytree(live.folder, copy.folder)
+        live.process.resume()
+        self.checkpoint()
+        copy.start()
+        added.start()
+        wait_until(lambda: "has stopped" in copy.info("persistence").get("backup_error", ""), 30,
+                   "the copy yields")
+        self.tool("add-node", added.address, node=copy)
+        begin_move(hash_slot("a"), copy, added)
+        wait_until(lambda: added.call("SET", "a", "copy"), 20, "the slot has moved")
+        self.write_to_each_shard("live")
+        shard = added.call("CLUSTER", "MYSHARDID").decode()
+        wait_until(lambda: shard in live.info("persistence")["backup_warning"], 30,
+                   "the original names the shard")
+        self.assertIn("backup-behind", self.tool("check"))
+        moment = self.checkpoint()
+        added.stop()
+        self.assertEqual(self.restored("--at", moment), [b"live"] * 2)
 
     def test_a_cluster_on_old_disks_records_again_and_keeps_the_abandoned_history(self):
         nodes = self.form(4, 1, {**QUICK, "appendonly": "yes"})

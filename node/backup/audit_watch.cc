@@ -69,6 +69,11 @@ void AuditWatch::OnAudit(const RecordingTick& tick, const backup::Audit& audit) 
       next_request_ms_ += intervals * tick.settings.upload_interval_ms;
     return;
   }
+  if (audit.own.mixed) {
+    rival_ = audit.own;
+    verdict_ = Verdict::kOutrank;
+    return;
+  }
   rival_ = {};
   if (!audit.base.has_value()) {
     verdict_ = Verdict::kBroken;
@@ -101,6 +106,15 @@ bool AuditWatch::OnSurvey(const RecordingTick& tick, const backup::Audit& survey
   if (survey.unbroken_since_ms <= unbroken_since_ms_.value_or(INT64_MAX)) return false;
   unbroken_since_ms_ = survey.unbroken_since_ms;
   return survey.unbroken_since_ms > survey.restorable_ms - tick.settings.keep_ms;
+}
+
+bool AuditWatch::OnStranger(const RecordingTick& tick, const backup::Stranger& stranger) {
+  if (!tick.state.has_value() || !tick.surely_primary ||
+      std::ranges::binary_search(tick.state->shards, stranger.shard) ||
+      stranger.last_ms <= strangers_after_ms_ + tick.state->skew_ms + SilentMillis(tick))
+    return false;
+  strangers_after_ms_ = stranger.last_ms;
+  return true;
 }
 
 }  // namespace slotmesh::node

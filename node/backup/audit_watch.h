@@ -50,6 +50,11 @@ class AuditWatch {
   bool TakeSurvey();
   // Returns true if the repository has lost earlier moments within the retention.
   bool OnSurvey(const RecordingTick& tick, const backup::Audit& survey);
+  // Returns true if the stranger of a survey has had slots while this cluster's map lacked it. It
+  // then belongs to a copy of the cluster. Each of its uploads counts once.
+  bool OnStranger(const RecordingTick& tick, const backup::Stranger& stranger);
+  // The run has begun, or the shards that own slots have changed.
+  void OnNewOwners(int64_t wall_ms) { strangers_after_ms_ = wall_ms; }
   // The loss of moments before `horizon_ms` is no fault, even if the retention rises.
   void OnPruned(int64_t horizon_ms);
   // An operator has decided a contest for this node.
@@ -75,6 +80,7 @@ class AuditWatch {
   std::optional<int64_t> unbroken_since_ms_;
   uint64_t writes_at_rival_change_ = 0;  // See StreamPoint::data_offset.
   backup::ShardLog::RunSummary rival_;
+  int64_t strangers_after_ms_ = 0;
   // These times are monotonic.
   int64_t next_request_ms_ = 0;
   int64_t rival_changed_ms_ = 0;

@@ -19,6 +19,7 @@ Recorder::Recorder(const Environment& environment, const SpoolNotes& notes)
     : env_(environment),
       engine_(environment.snapshots.save.engine),
       notes_(notes),
+      token_(absl::Uniform<uint64_t>(engine_.random, 1, UINT32_MAX)),
       access_{.repository = {{engine_.config.backup_target}}, .source = notes.Read(Note::kSource)},
       machine_(Now(), {LastSpooledSegment(notes), !notes.Read(Note::kIntact).empty()}),
       spool_(notes.folder(), env_.snapshots.save.snapshots.buffers(),
@@ -98,6 +99,7 @@ std::optional<backup::ShardState> Recorder::DescribePrimary() {
   if (state->clustered) SetSource(state->source);
   if (access_.source.empty()) SetSource(Replicas::RandomId(engine_));
   state->source = access_.source;
+  state->recorder = token_;
   return state;
 }
 

@@ -88,6 +88,7 @@ class Recorder final : private StreamTap {
   const Environment env_;
   Engine& engine_;
   const SpoolNotes& notes_;
+  const uint64_t token_;  // See ShardState::recorder.
   RepositoryAccess access_;
   RecordingMachine machine_;
   std::optional<uint64_t> spooled_;  // The end of the chain. Absent without one.

@@ -77,6 +77,9 @@ void RecordingMachine::Lead(const RecordingTick& tick, backup::ShardState state,
   // The map has a new version after many changes that do not matter here.
   const uint64_t sequence = std::exchange(state.sequence, state_->sequence);
   if (state != *state_) {
+    if (state.shards != state_->shards) audits_.OnNewOwners(now.wall_ms);
+    // A drained node may be switched off at any moment.
+    seal_demanded_ |= state.slots.empty() && !state_->slots.empty();
     state.sequence = sequence;
     state_ = std::move(state);
     return PutMark(now, /*announces_state=*/true, out);
@@ -134,6 +137,7 @@ void RecordingMachine::BeginRun(const StreamPoint& now, backup::ShardState state
   out->notices.push_back(StrCat("recording the run ", run.Text()));
   mode_ = Mode::kLeading;
   audits_ = {};
+  audits_.OnNewOwners(now.wall_ms);
   state_ = std::move(state);
   mark_.run = run;
   mark_.ms = run.start_ms;
@@ -290,6 +294,13 @@ void RecordingMachine::TakeResults(const RecordingTick& tick, Output* out) {
 
 void RecordingMachine::TakeSurvey(const RecordingTick& tick, const backup::Audit& survey,
                                   Output* out) {
+  if (audits_.OnStranger(tick, survey.stranger)) {
+    Warn(tick.now,
+         StrCat("the shard ", survey.stranger.shard,
+                " records to this repository, but is not in this cluster. Give each copy of the "
+                "cluster another backup-target"),
+         out);
+  }
   if (!audits_.OnSurvey(tick, survey)) return;
   Warn(tick.now,
        StrCat("the repository has lost objects that moments before ",
@@ -328,6 +339,8 @@ void RecordingMachine::PlanWork(const RecordingTick& tick, const backup::ShardSt
   if (!leads() || mark_.base_ms == 0) return;
   out->audit = audits_.TakeRequest(state.shard, now_ms, SealPeriod() / 2);
   if (out->audit.has_value() && audits_.TakeSurvey()) out->survey = out->audit;
+  if (out->survey.has_value() && state.clustered && IsLead(state))
+    out->survey->owners = state.shards;
   const int64_t keep_ms = settings_.keep_ms;
   const int64_t period_ms =
       std::clamp(keep_ms / kPruningsPerRetention, kMillisPerSecond, 60 * kMinuteMillis);
@@ -359,9 +372,8 @@ bool RecordingMachine::keeps_cluster_record() const {
 // --- Health. ---
 
 void RecordingMachine::Warn(const StreamPoint& now, const std::string& text, Output* out) {
-  warning_ = text;
+  if (std::exchange(warning_, text) != text) out->warnings.push_back(text);
   warned_ms_ = now.monotonic_ms;
-  out->warnings.push_back(text);
 }
 
 std::string RecordingMachine::OwnError() const {

@@ -120,6 +120,23 @@ TEST_F(RecordingMachineTest, ANewReplicaCausesAnUpload) {
   EXPECT_EQ(Step().seal, RecordingOutput::Seal::kUpload);
 }
 
+TEST_F(RecordingMachineTest, TheLossOfTheLastSlotCausesAnUpload) {
+  tick_.state = {.shard = backup::kStandaloneShard, .slots = slots::SlotSet::Of(0, 0)};
+  EXPECT_EQ(Step().seal, RecordingOutput::Seal::kNo);
+  tick_.state = {.shard = backup::kStandaloneShard};
+  EXPECT_EQ(Step().seal, RecordingOutput::Seal::kUpload);
+}
+
+TEST_F(RecordingMachineTest, ARemovedShardIsAStrangerOnlyIfItRecordsOn) {
+  tick_.state = {.shard = backup::kStandaloneShard, .shards = {backup::kStandaloneShard}};
+  Step(600'000);
+  for (const bool records_on : {false, true}) {
+    tick_.survey = {.own = {mark_.run}, .base = base_.name, .stranger = {"x", tick_.now.wall_ms}};
+    Step(60'000);
+    EXPECT_EQ(Status().failing(), records_on);
+  }
+}
+
 TEST_F(RecordingMachineTest, ALogThatOutgrowsItsBaseGetsAnotherButNotTooOften) {
   tick_.now.offset += BaseSchedule::kLogBytesMin;
   EXPECT_FALSE(AuditSucceeds().takes_base);

@@ -33,6 +33,21 @@ TEST(RecordingSim, RestartsMovesAndPruningRaiseNoAlarm) {
   }
 }
 
+TEST(RecordingSim, Safety50ANewShardOfACopyIsReportedAndSpoilsNoMoment) {
+  for (const uint64_t seed : {1, 2, 4, 5}) {  // The others have a standalone server.
+    const Outcome outcome = Simulate(seed, {Fault::kStranger, Fault::kStranger, Fault::kMove});
+    EXPECT_EQ(outcome.violation, "") << seed;
+    EXPECT_TRUE(outcome.warned) << seed;
+  }
+}
+
+TEST(RecordingSim, Safety50OnlyClaimsRevealTwoRunsOfOneMillisecond) {
+  for (uint64_t seed = 1; seed <= 3; ++seed) {
+    EXPECT_NE(Simulate(seed, {Fault::kTwin}, {.claims_no_run = true}).violation, "") << seed;
+    EXPECT_EQ(Simulate(seed, {Fault::kTwin}).violation, "") << seed;
+  }
+}
+
 // True if one of a few seeds shows a false green with the old logic, and no violation without it.
 bool FindsFalseGreen(const std::vector<Fault>& faults, const OldLogic& old) {
   for (uint64_t seed = 1; seed <= 30; ++seed) {

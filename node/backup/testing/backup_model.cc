@@ -121,10 +121,12 @@ std::string BackupModel::CheckPruning(const std::vector<std::string>& expired) {
   const std::vector<backup::ShardLog> before = ReadLogs();
   for (const std::string& name : expired) site_.store.objects.erase(name);
   const std::vector<backup::ShardLog> after = ReadLogs();
-  if (after.size() != before.size()) return "pruning has deleted a shard";
-  for (size_t i = 0; i < before.size(); ++i) {
+  for (const backup::ShardLog& log : before) {
+    const auto kept = std::ranges::find(after, log.shard(), &backup::ShardLog::shard);
+    if (log.shard().starts_with(kStrangerPrefix)) continue;
+    if (kept == after.end()) return "pruning has deleted a shard";
     for (int64_t ms = site_.now_ms - kSettings.keep_ms; ms <= site_.now_ms; ms += kTickMillis) {
-      if (before[i].Find(ms).has_value() && !after[i].Find(ms).has_value())
+      if (log.Find(ms).has_value() && !kept->Find(ms).has_value())
         return StrCat("pruning has deleted the moment ", ms);
     }
   }

@@ -17,6 +17,9 @@
 
 namespace slotmesh::node::backup_sim {
 
+// Begins the id of a shard that only a copy of the cluster has. Such ids sort last.
+inline constexpr char kStrangerPrefix[] = "ffff";
+
 class BackupModel {
  public:
   explicit BackupModel(Site& site) : site_(site) {}

@@ -73,6 +73,9 @@ class World {
   void Crash(SimShard& shard, bool fails_over);
   void Move(SimShard& source);
   void StartCopy(SimShard& shard);
+  void StartTwin(SimShard& shard);
+  void StartStranger(const SimShard& source);
+  void EndLater(SimNode& copy);
   void StartOnOldDisks();
   void StepClock(SimShard& shard);
   void HarmStore(Fault fault);
@@ -85,6 +88,8 @@ class World {
   Site site_;
   BackupModel model_{site_};
   std::vector<SimShard> shards_;
+  SimNode stranger_;
+  backup::ShardState stranger_state_;
   admin::ClusterView view_;
   std::multimap<int64_t, std::function<void()>> events_;
   Objects old_objects_;
@@ -188,13 +193,40 @@ void World::StartCopy(SimShard& shard) {
   Narrate(StrCat(detaches ? "a detached replica of " : "a copy of ", shard.state.shard));
   const SimRecorder::Disk& disk = site_.Chance(50) ? shard.old_disk : shard.primary->disk();
   SimNode copy = detaches ? std::move(shard.replica) : Start(disk, 0);
-  // Real nodes do not tick in step, so their runs do not begin in the same millisecond.
-  copy->set_clock_ahead(shard.steady_skew_ms + kTickMillis / 2);
+  copy->set_clock_ahead(shard.steady_skew_ms);
   shard.copy = Promote(std::move(copy));
   if (detaches) AttachReplica(shard, {});
-  After(Millis(500, 45'000), [this, &shard] {
+  EndLater(shard.copy);
+}
+
+void World::StartTwin(SimShard& shard) {
+  if (shard.copy != nullptr) return;
+  Narrate("a twin of " + shard.state.shard);
+  shard.copy_state = shard.state;
+  shard.copy = Promote(Start(shard.primary->disk(), shard.steady_skew_ms));
+  shard.primary = Promote(Start(shard.primary->disk(), shard.steady_skew_ms));
+  AttachReplica(shard, {});
+  EndLater(shard.copy);
+}
+
+// The copy's other primaries have yielded. Its new shard takes the place of `source`.
+void World::StartStranger(const SimShard& source) {
+  if (stranger_ != nullptr || !source.state.clustered) return;
+  backup::ShardState& state = stranger_state_ = source.state;
+  state.shard = StrCat(kStrangerPrefix, site_.now_ms);
+  state.shard.resize(source.state.shard.size(), '0');
+  std::erase(state.shards, source.state.shard);
+  state.shards.push_back(state.shard);
+  state.sequence += Millis(1, 3);
+  Narrate("a copy gets the shard " + state.shard);
+  stranger_ = Start({}, 0);
+  EndLater(stranger_);
+}
+
+void World::EndLater(SimNode& copy) {
+  After(Millis(500, 45'000), [this, &copy] {
     Narrate("the copy ends");
-    shard.copy.reset();
+    copy.reset();
   });
 }
 
@@ -209,8 +241,7 @@ void World::StartOnOldDisks() {
 }
 
 void World::StepClock(SimShard& shard) {
-  // The short steps are no multiples of a tick, or two runs would begin in the same millisecond.
-  constexpr int64_t kSteps[] = {6060, -6060, kHourMillis, -kHourMillis, 1000 * kHourMillis};
+  constexpr int64_t kSteps[] = {6000, -6000, kHourMillis, -kHourMillis, 1000 * kHourMillis};
   if (std::exchange(shard.clock_is_wrong, true)) return;
   const int64_t step_ms = kSteps[site_.random() % std::size(kSteps)];
   Tamper(StrCat("the clock of ", shard.state.shard, " steps by ", step_ms));
@@ -256,6 +287,10 @@ void World::Inject(Fault fault, SimShard& shard) {
       return Move(shard);
     case Fault::kCopy:
       return StartCopy(shard);
+    case Fault::kTwin:
+      return StartTwin(shard);
+    case Fault::kStranger:
+      return StartStranger(shard);
     case Fault::kOldDisks:
       return StartOnOldDisks();
     case Fault::kClockStep:
@@ -336,6 +371,12 @@ void World::Tick() {
     if (shard.copy == nullptr) continue;
     TickPrimary(*shard.copy, shard.copy_state, /*live=*/false, /*may_prune=*/true);
     if (shard.copy->Status().phase == "starting") trusted_from_ms_ = site_.now_ms + kNoticeMillis;
+  }
+  if (stranger_ != nullptr) {
+    // The model does not learn these values, so no moment may have them.
+    for (size_t slot = 0; slot < kSlots && site_.Chance(25); ++slot)
+      stranger_->Write("SET", slot, site_.random());
+    stranger_->Tick(stranger_state_, BaseTaker::kPrimary, /*may_prune=*/false);
   }
   site_.now_ms += kTickMillis;
 }

@@ -117,6 +117,7 @@ void SimRecorder::Tick(const std::optional<backup::ShardState>& state, BaseTaker
   tick.now = Now();
   tick.settings = kSettings;
   tick.state = state;
+  if (tick.state.has_value() && !site_.old.claims_no_run) tick.state->recorder = token_;
   tick.may_mark = tick.surely_primary = state.has_value();
   tick.taker = taker;
   for (const SpoolFile& file : disk_.spool) tick.spool.bytes += file.bytes.size();

@@ -37,6 +37,7 @@ struct OldLogic {
   bool trusts_uploads = false;        // Any listed base makes all uploads count as restorable.
   bool skips_unrecorded = false;      // The cluster's age ignores a primary that has none.
   bool time_never_goes_back = false;  // The marks keep the lead of a clock that was ahead.
+  bool claims_no_run = false;
 };
 
 // What all nodes share.
@@ -102,6 +103,7 @@ class SimRecorder {
                                          const backup::AuditRequest& request);
 
   Site& site_;
+  const uint64_t token_ = 1 + site_.random() % UINT32_MAX;
   Disk disk_;
   int64_t clock_ahead_ms_;
   int64_t marks_ahead_ms_;  // Differs from the clock only in the old logic.
