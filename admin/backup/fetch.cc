@@ -8,14 +8,12 @@
 #include "absl/strings/str_cat.h"
 #include "admin/repository/marks.h"
 #include "admin/repository/restore_plan.h"
-#include "admin/repository/stored_file.h"
 #include "admin/repository/time_text.h"
 #include "admin/session/advice.h"
 
 namespace slotmesh::admin {
 namespace {
 
-constexpr int64_t kUploadLagMillisMax = 60'000;  // Twice the longest backup-upload-interval.
 constexpr char kListAdvice[] = "slotmesh backup list shows the moments that --at can name.";
 
 // Damage that may hide data after `ms`.
@@ -72,16 +70,13 @@ absl::StatusOr<std::string> ReplayPart(Workbench& bench, const backup::RestorePl
   const backup::Base* base = part.cut.base;
   std::vector<backup::ShardLog::Step> steps = part.log->StepsOf(part.cut);
   while (true) {
-    absl::StatusOr<std::string> path = bench.Replay(*base, steps, part.cut.ms);
+    absl::StatusOr<std::string> path = bench.Download(base->manifest.file);
+    if (path.ok()) return bench.ReplayOnto(*path, *base, steps, part.cut.ms);
     if (!absl::IsDataLoss(path.status())) return path;
     std::vector<backup::ShardLog::Step> before;
     const backup::Base* const earlier = part.log->StepsTo(*base, &before);
     if (earlier == nullptr) return path;
-    const absl::Status read = backup::ReadPieces(
-        bench.repository(), base->manifest.file,
-        [&bench](std::string_view piece) { return bench.Advance(piece.size()); });
-    if (!absl::IsDataLoss(read)) return path;
-    warnings->push_back(absl::StrCat(read.message(), ". An earlier base stands in."));
+    warnings->push_back(absl::StrCat(path.status().message(), ". An earlier base stands in."));
     base = earlier;
     steps.insert(steps.begin(), before.begin(), before.end());
   }
@@ -107,7 +102,7 @@ absl::StatusOr<FetchedBackup> FetchMoment(Workbench& bench, const backup::Conten
     // A primary that still records would have outranked an older run by now.
     const int64_t start_ms = part.cut.run.start_ms;
     if (part.log->StartsStale(part.cut.run) &&
-        part.log->last_ms() - start_ms < kUploadLagMillisMax) {
+        part.log->last_ms() - start_ms < backup::kUploadLagMillisMax) {
       fetched.warnings.push_back(absl::StrCat("The shard ", part.log->shard(), " restarted at ",
                                               backup::MomentText(start_ms),
                                               " from an earlier state. If that was an old primary "
@@ -133,7 +128,7 @@ absl::StatusOr<ChosenBackup> ChooseBackup(const backup::Contents& contents,
     if (first_ms > until_ms) after_ms = std::min(first_ms, after_ms.value_or(first_ms));
     if (first_ms <= until_ms && (!before.has_value() || last.ms > before->ms)) before = last;
   };
-  for (const backup::TimeRange& range : backup::RestorableRanges(contents.logs)) {
+  for (const backup::TimeRange& range : contents.ranges) {
     if (range.first_ms <= until_ms && until_ms <= range.last_ms) return ChosenBackup{until_ms};
     consider(range.first_ms, {range.last_ms});
   }
@@ -152,15 +147,14 @@ absl::StatusOr<ChosenBackup> ChooseBackup(const backup::Contents& contents,
   return NoSuchMoment(at_ms, before_ms, after_ms);
 }
 
-absl::Status CheckEndOfLogs(const std::vector<backup::ShardLog>& logs, int64_t listed_ms) {
-  const std::vector<backup::TimeRange> ranges = backup::RestorableRanges(logs);
-  if (ranges.empty())
+absl::Status CheckEndOfLogs(const backup::Contents& contents, int64_t listed_ms) {
+  if (contents.ranges.empty())
     return absl::DataLossError("the continuous backup has no moment that all shards have recorded");
-  const int64_t last_ms = ranges.back().last_ms;
-  const absl::StatusOr<backup::RestorePlan> plan = backup::PlanRestore(logs, last_ms);
+  const int64_t last_ms = contents.ranges.back().last_ms;
+  const absl::StatusOr<backup::RestorePlan> plan = backup::PlanRestore(contents.logs, last_ms);
   if (!plan.ok()) return absl::DataLossError(plan.status().message());
-  for (const backup::ShardLog& log : logs) {
-    if (std::min(log.last_ms(), listed_ms) <= last_ms + plan->skew_ms + kUploadLagMillisMax)
+  for (const backup::ShardLog& log : contents.logs) {
+    if (std::min(log.last_ms(), listed_ms) <= last_ms + plan->skew_ms + backup::kUploadLagMillisMax)
       continue;
     return absl::DataLossError(absl::StrCat("no moment after ", backup::MomentText(last_ms),
                                             " can be restored, although the log of shard ",
@@ -188,7 +182,7 @@ absl::StatusOr<FetchedBackup> FetchBackup(Workbench& bench, const FetchOptions& 
   for (const absl::Status& fault : contents->Faults())
     fetched->warnings.push_back(absl::StrCat(fault.message(), ". This moment does not need it."));
   if (options.at_ms.has_value() || contents->logs.empty()) return fetched;
-  if (const absl::Status end = CheckEndOfLogs(contents->logs, options.now_ms); !end.ok())
+  if (const absl::Status end = CheckEndOfLogs(*contents, options.now_ms); !end.ok())
     fetched->warnings.push_back(absl::StrCat("Later writes may be missing: ", end.message(), "."));
   return fetched;
 }

@@ -29,7 +29,7 @@ absl::StatusOr<ChosenBackup> ChooseBackup(const backup::Contents& contents,
 
 // DATA_LOSS unless a restore can use the logs nearly up to their ends. The logs were listed from
 // `listed_ms` on, so later segments of a running backup do not count.
-absl::Status CheckEndOfLogs(const std::vector<backup::ShardLog>& logs, int64_t listed_ms);
+absl::Status CheckEndOfLogs(const backup::Contents& contents, int64_t listed_ms);
 
 struct FetchOptions {
   std::optional<int64_t> at_ms;

@@ -1,9 +1,13 @@
 #include "admin/backup/recording.h"
 
+#include <filesystem>
+#include <system_error>
+
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "admin/rpc/config_edits.h"
+#include "admin/store/object_store.h"
 #include "admin/view/info_fields.h"
 
 namespace slotmesh::admin {
@@ -27,6 +31,7 @@ absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
                      fields["backup_base_in_progress"] == "1"});
     if (!absl::SimpleAtoi(fields["backup_restorable_age_seconds"], &one.age_seconds))
       one.age_seconds = 0;
+    one.standalone = !layout->clustered;
     one.is_replica = !layout->clustered && fields["role"] != "master";
     one.has_own_replicas = !layout->clustered && fields["connected_slaves"] != "0";
   }
@@ -83,6 +88,20 @@ absl::StatusOr<std::string> Recording::Change(const Settings& settings) {
   const auto reply = session->client->Call<wire::ChangeConfigReply>(request);
   if (!reply.ok()) return reply.status();
   return absl::StrJoin(Shortfalls(*reply), " ");
+}
+
+std::string PathForNodes(std::string path) {
+  std::error_code ignored;
+  if (!path.empty() && !backup::IsS3Target(path))
+    path = std::filesystem::absolute(path, ignored).lexically_normal().string();
+  while (path.size() > 1 && path.ends_with('/')) path.pop_back();
+  return path;
+}
+
+void SetOption(const char* directive, const std::string& value, bool changes,
+               Recording::Settings* settings) {
+  if (!value.empty() || !changes)
+    (*settings)[directive] = value.empty() ? std::nullopt : std::optional(value);
 }
 
 }  // namespace slotmesh::admin

@@ -31,6 +31,7 @@ struct RecorderInfo {
   uint32_t age_seconds = 0;  // Of the last restorable moment, rounded down.
   bool is_replica = false;
   bool has_own_replicas = false;  // It is standalone, so a change of its settings misses them.
+  bool standalone = false;
 };
 
 class Recording {
@@ -62,6 +63,13 @@ class Recording {
   bool skips_silent_ = false;
   const std::function<absl::StatusOr<Session>()> connect_;
 };
+
+// A node has another working directory than the tool. A final slash makes no other repository.
+std::string PathForNodes(std::string path);
+
+// An option that is not given returns to the nodes' own value, unless the recording only `changes`.
+void SetOption(const char* directive, const std::string& value, bool changes,
+               Recording::Settings* settings);
 
 }  // namespace slotmesh::admin
 

@@ -138,7 +138,7 @@ void Verifier::CheckLatest(const backup::Contents& contents, int64_t listed_ms) 
   if (!latest.ok()) return Note(absl::DataLossError(latest.status().message()));
   verdict_.latest_ms = latest->ms;
   if (contents.logs.empty()) return;
-  Note(CheckEndOfLogs(contents.logs, listed_ms));
+  Note(CheckEndOfLogs(contents, listed_ms));
   Note(backup::FindClusterRecord(repository_, latest->ms).status());
 }
 

@@ -6,6 +6,7 @@
 #include "admin/backup/replay_log.h"
 #include "admin/repository/names.h"
 #include "admin/repository/stored_file.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 
@@ -35,8 +36,13 @@ absl::StatusOr<std::string> Workbench::Replay(const backup::Base& base,
                                               const std::vector<backup::ShardLog::Step>& steps,
                                               std::optional<int64_t> until_ms) {
   absl::StatusOr<std::string> path = Download(base.manifest.file);
-  if (!path.ok()) return path;
-  ScratchNode node(*path + ".node", env_.scratch, env_.cli);
+  return path.ok() ? ReplayOnto(*path, base, steps, until_ms) : path;
+}
+
+absl::StatusOr<std::string> Workbench::ReplayOnto(const std::string& path, const backup::Base& base,
+                                                  const std::vector<backup::ShardLog::Step>& steps,
+                                                  std::optional<int64_t> until_ms) {
+  ScratchNode node(path + ".node", env_.scratch, env_.cli);
   const backup::ShardFolders folders(base.manifest.state.shard);
   ReplayLog log(base, until_ms);
   std::string unsent;  // The node starts with the first write, so an idle shard needs none.
@@ -49,12 +55,12 @@ absl::StatusOr<std::string> Workbench::Replay(const backup::Base& base,
     unsent = std::move(commands->insert(0, unsent));
     absl::Status fed = Advance(bytes->size());
     if (fed.ok() && log.has_writes() && !node.started())
-      fed = node.Start(*path, base.manifest.state);
+      fed = node.Start(path, base.manifest.state);
     if (fed.ok() && node.started()) fed = node.Feed(std::exchange(unsent, {}));
     if (!fed.ok()) return fed;
   }
-  const absl::Status saved = node.started() ? node.Save(*path) : absl::OkStatus();
-  return saved.ok() ? path : saved;
+  if (node.started()) RETURN_IF_ERROR(node.Save(path));
+  return path;
 }
 
 absl::StatusOr<std::string> Workbench::Reload(const backup::StoredFile& file,

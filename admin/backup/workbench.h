@@ -34,12 +34,16 @@ class Workbench {
 
   backup::Repository& repository() const { return env_.repository; }
 
-  // These three return the path of a new file in the work folder.
+  // These four return the path of a file in the work folder.
   absl::StatusOr<std::string> Download(const backup::StoredFile& file);
   // The data after `steps`, which follow `base`. See ReplayLog for `until_ms`.
   absl::StatusOr<std::string> Replay(const backup::Base& base,
                                      const std::vector<backup::ShardLog::Step>& steps,
                                      std::optional<int64_t> until_ms);
+  // Like Replay(), but overwrites the base that the caller has downloaded to `path`.
+  absl::StatusOr<std::string> ReplayOnto(const std::string& path, const backup::Base& base,
+                                         const std::vector<backup::ShardLog::Step>& steps,
+                                         std::optional<int64_t> until_ms);
   // The file as a scratch node saves it after loading it.
   absl::StatusOr<std::string> Reload(const backup::StoredFile& file,
                                      const backup::ShardState& state);

@@ -57,10 +57,15 @@ std::string FullBackup::cluster_id() const {
 }
 
 std::vector<absl::Status> Contents::Faults() const {
-  std::vector<absl::Status> faults;
+  std::vector<absl::Status> faults = LogFaults();
   for (const FullBackup& full : fulls) {
     if (!full.fault.ok()) faults.push_back(full.fault);
   }
+  return faults;
+}
+
+std::vector<absl::Status> Contents::LogFaults() const {
+  std::vector<absl::Status> faults;
   for (const ShardLog& log : logs)
     faults.insert(faults.end(), log.faults().begin(), log.faults().end());
   return faults;
@@ -88,6 +93,7 @@ absl::StatusOr<Contents> ReadContents(Repository& repository, bool with_discarde
     if (!log.ok()) return log.status();
     contents.logs.push_back(*std::move(log));
   }
+  contents.ranges = RestorableRanges(contents.logs);
   return contents;
 }
 

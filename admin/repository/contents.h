@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 #include "admin/repository/records.h"
 #include "admin/repository/repository.h"
+#include "admin/repository/restore_plan.h"
 #include "admin/repository/shard_log.h"
 
 namespace slotmesh::backup {
@@ -27,9 +28,11 @@ struct FullBackup {
 struct Contents {
   // The damaged objects of both kinds of backup, as far as a listing shows them.
   std::vector<absl::Status> Faults() const;
+  std::vector<absl::Status> LogFaults() const;  // Only those of the continuous backup.
 
   std::vector<FullBackup> fulls;  // The oldest first.
   std::vector<ShardLog> logs;
+  std::vector<TimeRange> ranges;  // The restorable moments of `logs`.
 };
 
 std::string ManifestName(const std::string& folder_of_full_backup);

@@ -1,10 +1,8 @@
 // slotmesh backup.
 #include <algorithm>
-#include <filesystem>
 #include <memory>
 #include <optional>
 #include <string>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -115,24 +113,13 @@ int BackUpNow(const Invocation& cli, const BackupArguments& args) {
   return kExitOk;
 }
 
-// A node has another working directory than the tool. A final slash makes no other repository.
-std::string PathForNodes(std::string path) {
-  std::error_code ignored;
-  if (!path.empty() && !backup::IsS3Target(path))
-    path = std::filesystem::absolute(path, ignored).lexically_normal().string();
-  while (path.size() > 1 && path.ends_with('/')) path.pop_back();
-  return path;
-}
-
-// An option that is not given returns to the nodes' own value, unless the recording only `changes`.
 // The retention always stays, because a shorter one deletes history.
 absl::StatusOr<Recording::Settings> RecordingSettings(const Invocation& cli,
-                                                      const Recording& recording,
+                                                      const Recording::Settings& current,
                                                       const BackupArguments& args, bool changes) {
   Recording::Settings settings;
   const auto set = [&](const char* name, const std::string& value) {
-    if (!value.empty() || !changes)
-      settings[name] = value.empty() ? std::nullopt : std::optional(value);
+    SetOption(name, value, changes, &settings);
   };
   for (const auto& [name, text] :
        {std::pair("backup-base-every", args.base_every), {"backup-keep", args.keep}}) {
@@ -148,7 +135,7 @@ absl::StatusOr<Recording::Settings> RecordingSettings(const Invocation& cli,
   set("backup-target", PathForNodes(store.target));
   set("backup-rate-limit", args.rate_limit.empty() ? "" : absl::StrCat(*rate));
   set("backup-key-file", PathForNodes(args.unpack.repository.key_file));
-  const absl::Status added = AddS3Directives(store, recording, changes, cli.environment, &settings);
+  const absl::Status added = AddS3Directives(store, current, changes, cli.environment, &settings);
   if (!added.ok()) return added;
   return settings;
 }
@@ -210,11 +197,13 @@ absl::Status AwaitRestorable(const Invocation& cli, Recording& recording, bool w
                         });
 }
 
-// Undoes the change if the nodes cannot record with it.
+// Undoes the change if the nodes cannot record with it. `undo` has their current settings.
 absl::Status TryRecording(const Invocation& cli, Recording& recording,
-                          const Recording::Settings& settings, bool runs) {
-  absl::StatusOr<Recording::Settings> undo = recording.AskSettings();
-  if (!runs)
+                          const Recording::Settings& settings,
+                          absl::StatusOr<Recording::Settings> undo, const RecorderInfo& first) {
+  const bool runs = first.runs();
+  // A cluster resets the other options at its next start.
+  if (!runs && !(first.standalone && undo.ok()))
     undo = Recording::Settings{{"backup-target", ""},
                                {"backup-keep", undo.ok() ? (*undo)["backup-keep"] : std::nullopt}};
   if (!undo.ok()) return undo.status();
@@ -234,9 +223,9 @@ int64_t KeptSeconds(Recording::Settings settings) {
 }
 
 // A script cannot be asked, so it gets a warning.
-bool AgreesToRetention(const Invocation& cli, const Recording& recording,
+bool AgreesToRetention(const Invocation& cli, const Recording::Settings& current,
                        const Recording::Settings& settings, bool yes) {
-  const int64_t before = KeptSeconds(recording.AskSettings().value_or(Recording::Settings()));
+  const int64_t before = KeptSeconds(current);
   const int64_t after = KeptSeconds(settings);
   if (after == 0 || after >= before) return true;
   cli.environment.err(absl::StrCat(
@@ -284,15 +273,16 @@ int StartRecording(const Invocation& cli, const BackupArguments& args) {
         absl::FailedPreconditionError("a continuous backup to " + first.target + " is running"),
         "End it first with slotmesh backup stop."));
   }
-  absl::StatusOr<Recording::Settings> settings =
-      RecordingSettings(cli, recording, args, first.runs());
+  const absl::StatusOr<Recording::Settings> current = recording.AskSettings();
+  const Recording::Settings known = current.value_or(Recording::Settings());
+  absl::StatusOr<Recording::Settings> settings = RecordingSettings(cli, known, args, first.runs());
   if (!settings.ok()) return cli.Fail(settings.status());
   if (first.runs()) (*settings)["backup-target"] = first.target;
-  if (!AgreesToRetention(cli, recording, *settings, args.yes))
+  if (!AgreesToRetention(cli, known, *settings, args.yes))
     return cli.Fail(absl::CancelledError("nothing was changed"));
   // A replica and an earlier release refuse AUDIT and KEEP.
   if (first.runs()) recording.Demand(*before, "AUDIT").IgnoreError();
-  const absl::Status started = TryRecording(cli, recording, *settings, first.runs());
+  const absl::Status started = TryRecording(cli, recording, *settings, current, first);
   if (started.ok() && !args.keep.empty()) recording.Demand(*before, "KEEP").IgnoreError();
   return started.ok() ? ShowRecording(cli, recording, first, target) : cli.Fail(started);
 }
@@ -351,6 +341,7 @@ int StopRecording(const Invocation& cli, const BackupArguments& args) {
         AwaitRecorders(cli, recording, kRecorderStopPatience,
                        [](const RecorderInfo& one, absl::Duration) { return one.phase == "off"; });
   }
+  if (status.ok()) status = ClearS3OfStandalone(recording, cli.environment);
   if (!status.ok()) return cli.Fail(status);
   cli.environment.out(cli.json
                           ? Dump({{"recording", nullptr}})

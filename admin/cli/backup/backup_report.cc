@@ -52,11 +52,11 @@ BackupRow RowOfFull(const backup::FullBackup& full) {
 
 std::vector<BackupRow> BackupRows(const backup::Contents& contents) {
   std::vector<BackupRow> rows;
-  for (const backup::TimeRange& range : backup::RestorableRanges(contents.logs)) {
+  const std::string source = SourceOfLogs(contents.logs);
+  for (const backup::TimeRange& range : contents.ranges) {
     if (!rows.empty())
       rows.push_back({rows.back().last_ms + 1, range.first_ms - 1, "gap", "not restorable"});
-    rows.push_back(
-        {range.first_ms, range.last_ms, "continuous", "any moment", SourceOfLogs(contents.logs)});
+    rows.push_back({range.first_ms, range.last_ms, "continuous", "any moment", source});
   }
   for (const backup::ShardLog& log : contents.logs) {
     for (const backup::Base* base : log.Bases()) {
@@ -79,14 +79,6 @@ std::vector<BackupRow> BackupRows(const backup::Contents& contents) {
   return rows;
 }
 
-// A damaged full backup has a row instead.
-std::vector<absl::Status> LogFaults(const backup::Contents& contents) {
-  std::vector<absl::Status> faults;
-  for (const backup::ShardLog& log : contents.logs)
-    faults.insert(faults.end(), log.faults().begin(), log.faults().end());
-  return faults;
-}
-
 }  // namespace
 
 std::string BackupsText(const backup::Contents& contents) {
@@ -96,7 +88,7 @@ std::string BackupsText(const backup::Contents& contents) {
     table.Add({row.kind, backup::MomentText(row.first_ms), backup::MomentText(row.last_ms),
                row.source, row.note});
   std::string text = rows.empty() ? "Nothing can be restored yet.\n" : table.Render();
-  for (const absl::Status& fault : LogFaults(contents))
+  for (const absl::Status& fault : contents.LogFaults())
     absl::StrAppend(&text, fault.message(), "\n");
   return text;
 }
@@ -111,7 +103,7 @@ std::string BackupsJson(const backup::Contents& contents) {
                     {"note", row.note}});
   }
   Json faults = Json::array();
-  for (const absl::Status& fault : LogFaults(contents))
+  for (const absl::Status& fault : contents.LogFaults())
     faults.push_back(std::string(fault.message()));
   return Dump({{"backups", rows}, {"faults", faults}});
 }

@@ -1,22 +1,16 @@
 #include "admin/cli/backup/s3_directives.h"
 
-#include <filesystem>
 #include <optional>
 #include <string>
-#include <system_error>
 #include <utility>
 
 #include "admin/store/aws_settings.h"
 #include "admin/store/s3_bucket.h"
+#include "slots/base/plain_text.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {
-
-std::string AbsoluteFile(const std::string& path) {
-  std::error_code ignored;
-  return path.empty() ? "" : std::filesystem::absolute(path, ignored).lexically_normal().string();
-}
 
 void WarnOfLocalSettings(const backup::AwsSettings& aws, const Url& url,
                          const CliEnvironment& environment) {
@@ -53,22 +47,20 @@ absl::StatusOr<backup::StoreOptions> WithAwsSettings(backup::StoreOptions option
 
 }  // namespace
 
-absl::Status AddS3Directives(const backup::StoreOptions& options, const Recording& recording,
+absl::Status AddS3Directives(const backup::StoreOptions& options, Recording::Settings current,
                              bool changes, const CliEnvironment& environment,
                              Recording::Settings* settings) {
   absl::StatusOr<backup::StoreOptions> store = WithAwsSettings(options, changes, environment);
   if (!store.ok()) return store.status();
   const auto set = [&](const char* name, const std::string& value) {
-    if (!value.empty() || !changes)
-      (*settings)[name] = value.empty() ? std::nullopt : std::optional(value);
+    SetOption(name, value, changes, settings);
   };
   set("backup-s3-endpoint", store->s3_endpoint);
   set("backup-s3-region", store->s3_region);
-  set("backup-s3-credentials-file", AbsoluteFile(store->s3_credentials_file));
-  set("backup-s3-ca-file", AbsoluteFile(store->s3_ca_file));
+  set("backup-s3-credentials-file", PathForNodes(store->s3_credentials_file));
+  set("backup-s3-ca-file", PathForNodes(store->s3_ca_file));
 
   // A node of release c9ba4b86 lacks the directives below, and refuses even to reset them.
-  Recording::Settings current = recording.AskSettings().value_or(Recording::Settings());
   if (!current.empty() && !current.contains("backup-s3-addressing"))
     store->s3_addressing = options.s3_addressing;
   for (const auto& [name, value] : {std::pair("backup-s3-profile", store->s3_profile),
@@ -79,6 +71,19 @@ absl::Status AddS3Directives(const backup::StoreOptions& options, const Recordin
     if (!value.empty() || !current[name].value_or("").empty()) set(name, value);
   }
   return absl::OkStatus();
+}
+
+absl::Status ClearS3OfStandalone(Recording& recording, const CliEnvironment& environment) {
+  const auto recorders = recording.Ask();
+  if (!recorders.ok() || !recorders->front().standalone) return recorders.status();
+  Recording::Settings cleared;
+  for (const auto& [name, value] : recording.AskSettings().value_or(Recording::Settings())) {
+    if (!name.starts_with("backup-s3-") || value == "") continue;
+    cleared[name] = "";
+    environment.err(PrintableText(StrCat("slotmesh: clearing ", name, " ", value.value_or(""))) +
+                    "\n");
+  }
+  return cleared.empty() ? absl::OkStatus() : recording.Change(cleared).status();
 }
 
 }  // namespace slotmesh::admin

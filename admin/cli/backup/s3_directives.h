@@ -13,10 +13,14 @@
 namespace slotmesh::admin {
 
 // Adds the directives `backup-s3-*` to *settings, and warns of variables that the nodes do not get.
-// An unset option returns to the nodes' own value, unless the recording only `changes`.
-absl::Status AddS3Directives(const backup::StoreOptions& options, const Recording& recording,
+// `current` has a node's values, or is empty if they are unknown. See SetOption for `changes`.
+absl::Status AddS3Directives(const backup::StoreOptions& options, Recording::Settings current,
                              bool changes, const CliEnvironment& environment,
                              Recording::Settings* settings);
+
+// A standalone node has no own values to which its next recording could return. This clears its
+// directives `backup-s3-*` instead, and names them. REQUIRES: the recording has ended.
+absl::Status ClearS3OfStandalone(Recording& recording, const CliEnvironment& environment);
 
 }  // namespace slotmesh::admin
 
