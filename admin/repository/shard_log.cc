@@ -45,10 +45,14 @@ ShardLog::ShardLog(ShardObjects objects, bool with_discarded)
     run.states.push_back({base.name.position.offset, base.name.ms, base.manifest.state});
     run.bases.push_back(std::move(base));
   }
-  for (const RunClaim& claim : objects.claims) ++runs[claim.run].claims;
+  for (const RunClaim& claim : objects.claims) runs[claim.run].recorders.insert(claim.recorder);
   for (auto& [id, run] : runs) {
     if (run.segments.empty()) continue;
     run.id = id;
+    // The states stand in for a lost claim.
+    for (const StateChange& change : run.states) {
+      if (change.state.recorder != 0) run.recorders.insert(change.state.recorder);
+    }
     std::ranges::sort(run.bases, {}, &Base::name);
     std::ranges::sort(run.marked);
     std::ranges::stable_sort(run.states, {}, &StateChange::offset);
@@ -215,7 +219,7 @@ std::optional<ShardLog::Place> ShardLog::PlaceOf(size_t run, uint64_t offset) co
 const Base* ShardLog::WalkToBase(Place place, uint64_t limit, std::vector<Step>* steps) const {
   while (true) {
     const Run& run = runs_[place.run];
-    if (run.claims > 1) return nullptr;
+    if (run.recorders.size() > 1) return nullptr;
     const uint64_t span_begin = run.span_begin[place.segment];
     const auto base = std::find_if(run.bases.rbegin(), run.bases.rend(), [&](const Base& one) {
       const uint64_t offset = one.name.position.offset;
@@ -380,7 +384,7 @@ ShardLog::RunSummary ShardLog::Summarize(const RunId& id) const {
   RunSummary summary{id, id.start_ms};
   std::optional<size_t> run = IndexOf(id);
   if (run.has_value()) summary.last_ms = runs_[*run].segments.back().last_ms;
-  summary.mixed = run.has_value() && runs_[*run].claims > 1;
+  summary.mixed = run.has_value() && runs_[*run].recorders.size() > 1;
   for (; run.has_value(); run = runs_[*run].previous)
     summary.lineage_start_ms = std::min(summary.lineage_start_ms, runs_[*run].id.start_ms);
   return summary;
@@ -437,7 +441,13 @@ std::map<RunId, uint64_t> ShardLog::NeededOffsets(int64_t horizon_ms) const {
     const Place place{r, first, run.segments[first].begin};
     keep({run.id, begun == 0 ? 0 : place.offset});
     const Base* const base = WalkToBase(place, UINT64_MAX, nullptr);
-    if (base == nullptr) continue;
+    if (base == nullptr) {
+      // A later base also gives the idle moments just before it, but not their state.
+      size_t stated = first;
+      while (stated > 0 && !run.segments[stated].has_states) --stated;
+      keep({run.id, run.segments[stated].end});
+      continue;
+    }
     keep(base->name.position);
     std::optional<size_t> on = r;
     for (; on.has_value() && runs_[*on].id != base->name.position.run; on = runs_[*on].parent)

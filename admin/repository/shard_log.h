@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -112,9 +113,9 @@ class ShardLog {
     std::optional<size_t> parent;     // The index of the run that it continues.
     std::optional<size_t> previous;   // In its lineage: `parent`, or the run before its restart.
     bool starts_stale = false;
-    size_t claims = 0;
-    uint64_t fork = 0;            // The offset at which it does.
-    uint64_t limit = UINT64_MAX;  // The fork of its successor.
+    std::set<uint64_t> recorders;  // More than one make it mixed.
+    uint64_t fork = 0;             // The offset at which it does.
+    uint64_t limit = UINT64_MAX;   // The fork of its successor.
     bool discarded = false;
   };
   // Consecutive moments that belong to one run.

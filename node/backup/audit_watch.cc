@@ -29,7 +29,9 @@ std::optional<backup::AuditRequest> AuditWatch::TakeRequest(const std::string& s
                                                             int64_t pause_ms) {
   if (request_open_ || uploaded_.empty() || monotonic_ms < next_request_ms_) return std::nullopt;
   const backup::Segment& last = uploaded_.back();
-  if (last.run == awaited_.position.run && last.last_ms < awaited_.ms) return std::nullopt;
+  if (last.run == awaited_.position.run &&
+      (last.last_ms < awaited_.ms || last.end < awaited_.position.offset))
+    return std::nullopt;
   request_open_ = true;
   next_request_ms_ = monotonic_ms + pause_ms;
   return backup::AuditRequest{shard, std::exchange(uploaded_, {}),
