@@ -1,5 +1,7 @@
 #include "admin/console/load_json.h"
 
+#include <algorithm>
+#include <optional>
 #include <string>
 
 #include "slots/base/plain_text.h"
@@ -125,11 +127,23 @@ Json JsonOf(const ClientLoad& client) {
 }
 
 Json JsonOf(const ClusterEvent& event) {
+  using enum EventKind;
+  const auto subject_of = [&](std::initializer_list<EventKind> kinds) {
+    return std::ranges::count(kinds, event.kind) > 0 ? PrintableText(event.subject) : "";
+  };
+  const std::optional<EventKind> outage = OutageOf(event.kind);
+  const char* const phase = outage == event.kind ? "begins" : "ends";
   return {{"time", absl::FormatTime("%Y-%m-%dT%H:%M:%E3SZ", event.time, absl::UTCTimeZone())},
           {"unix_ms", absl::ToUnixMillis(event.time)},
           {"kind", NameOf(event.kind)},
           {"text", PrintableText(event.Sentence())},
-          {"cause", PrintableText(event.cause)}};
+          {"cause", PrintableText(event.cause)},
+          {"user", PrintableText(event.actor.user)},
+          {"address", PrintableText(event.actor.address)},
+          {"outage", outage.has_value() ? phase : ""},
+          {"node", subject_of({kJoin, kRemoval, kRole, kRestart, kNodeDown, kNodeUp, kRequest})},
+          {"shard", subject_of({kFailover, kShardDown, kShardUp})},
+          {"count", std::max<uint64_t>(event.repeats, 1)}};
 }
 
 }  // namespace slotmesh::admin

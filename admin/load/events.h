@@ -1,8 +1,8 @@
-// The history of a cluster's changes: failovers, moves, members, users and settings.
+// The history of a cluster: its changes, its outages, and the requests of its administrators.
 //
-// Each member derives the events from the maps that it sees, and members merge their histories. An
-// event therefore names the versions of the map between which it happened, so that two members
-// recognise the same event whatever their clocks say. Plain values and pure functions.
+// Each member records what it sees, and members merge their histories. Two members recognise the
+// same event whatever their clocks say. A change names the versions of the map between which it
+// happened. Any other event names a process and a serial number. Plain values and pure functions.
 #ifndef SLOTMESH_ADMIN_LOAD_EVENTS_H_
 #define SLOTMESH_ADMIN_LOAD_EVENTS_H_
 
@@ -27,12 +27,24 @@ enum class EventKind : uint8_t {
   kRestart = 6,
   kUser = 7,
   kSetting = 8,
+  // The kinds below are not derived from maps.
+  kNodeDown = 9,
+  kNodeUp = 10,
+  kShardDown = 11,
+  kShardUp = 12,
+  kMajorityLost = 13,
+  kMajorityBack = 14,
+  kRequest = 15,
+  kStop = 16,  // A process has shut down. Users see it only as the cause of other events.
 };
+constexpr bool IsMapChange(EventKind kind) { return kind <= EventKind::kSetting; }
+// The kind that begins the outage which `kind` begins or ends. Absent for all other kinds.
+std::optional<EventKind> OutageOf(EventKind kind);
 // "failover", "move" and so on. "other" for a kind of a later release.
 std::string_view NameOf(EventKind kind);
 
 // The events that an operation may explain.
-enum class CauseScope : uint8_t { kLayout, kFailover, kConfig };
+enum class CauseScope : uint8_t { kLayout, kFailover, kConfig, kStop };
 
 // Who has asked for a change. Both are empty if the cluster has acted by itself.
 struct Actor {
@@ -43,11 +55,15 @@ struct Actor {
 };
 
 struct ClusterEvent {
-  // The better source of a cause wins when histories merge. The numbers are stored and sent.
-  enum class Source : uint8_t { kPresumed = 0, kInitiator = 1, kObserved = 2 };
+  // When histories merge, the initiator's cause wins, and a presumed one loses. An outage is
+  // presumed while its witness may itself be cut off, and confirmed afterwards. The numbers are
+  // stored and sent.
+  enum class Source : uint8_t { kPresumed = 0, kInitiator = 1, kObserved = 2, kConfirmed = 3 };
 
-  // `text`, behind the number of slots if there is one.
+  // `text`, with the number of slots or repeats if there is one.
   std::string Sentence() const;
+  // True if both are records of one event, perhaps by different members.
+  bool IsSameAs(const ClusterEvent& other) const;
 
   absl::Time time;  // By the clock of the member that has seen it first.
   EventKind kind = EventKind::kMove;
@@ -57,9 +73,17 @@ struct ClusterEvent {
   std::string cause;
   Source source = Source::kPresumed;
   // The change is in the map of this generation with `sequence`, and not in the one with `after`.
+  // For other events, the three only give the place in the history.
   uint64_t generation = 0;
   uint64_t after = 0;
   uint64_t sequence = 0;
+  // Version 1 of the encoding lacks the fields below.
+  Actor actor = {};
+  slots::BootId boot = 0;  // The process that has failed, has ended, or has run the request.
+  // Numbers the outages or the requests of that process, or the steps of a rotation.
+  uint64_t serial = 0;
+  std::string command = {};  // The name of a request.
+  uint64_t repeats = 0;      // If not 0, the event stands for so many requests that are not listed.
 
   friend bool operator==(const ClusterEvent&, const ClusterEvent&) = default;
 };
@@ -67,10 +91,12 @@ struct ClusterEvent {
 struct EventHistory {
   static constexpr size_t kEventsMax = 1000;
 
-  // Adds the events that are missing, improves the causes of the others, and drops the oldest ones
-  // beyond kEventsMax. Ignores the history of another log. Returns true if this one has changed.
+  // Adds the events that are missing, and improves the causes of the others. Beyond kEventsMax, it
+  // drops the oldest events of the most frequent kind and command, so a flood displaces only
+  // itself. Ignores the history of another log. Returns true if this one may have changed.
   bool Merge(const EventHistory& other);
-  // Newest first. Consecutive moves between the same shards with the same cause become one event.
+  // The events for users, newest first. The parts of one move or rotation become one event, and
+  // the effects of a shutdown get its cause.
   std::vector<ClusterEvent> Condensed() const;
 
   slots::LogId log;
@@ -81,6 +107,10 @@ struct EventHistory {
 
 // The same bytes serve for the file and for messages. They have a version and a checksum.
 std::string EncodeEvents(const EventHistory& history);
+// Version 1 for older members. It has only the changes, because they cannot merge other events.
+std::string EncodeEventsForOldMembers(EventHistory history);
+// Version 1 for older tools, which show the later kinds as "other".
+std::string EncodeEventsForOldTools(EventHistory history);
 // Absent if `bytes` are damaged or of a later version.
 std::optional<EventHistory> DecodeEvents(std::string_view bytes);
 

@@ -22,6 +22,57 @@ ClusterEvent MoveAt(uint64_t sequence, const std::string& subject = "a") {
           .sequence = sequence};
 }
 
+ClusterEvent SeenAt(uint64_t second, EventKind kind, const std::string& command = "") {
+  return {.time = MoveAt(second).time,
+          .kind = kind,
+          .text = std::string(NameOf(kind)),
+          .sequence = second,
+          .actor = {command, command},
+          .boot = 7,
+          .serial = second,
+          .command = command};
+}
+
+TEST(EventHistory, AFloodDisplacesOnlyItself) {
+  const EventHistory rare{.events = {SeenAt(1, EventKind::kNodeDown), SeenAt(2, EventKind::kUser),
+                                     SeenAt(3, EventKind::kRequest, "ACL SETUSER")}};
+  EventHistory flood;
+  for (uint64_t second = 10; second < 1200; ++second) {
+    flood.events.push_back(MoveAt(second));
+    flood.events.push_back(SeenAt(second, EventKind::kRequest, "CLUSTER SETSLOT"));
+  }
+  EventHistory history = rare;
+  history.Merge(flood);
+  EXPECT_EQ(history.events.size(), EventHistory::kEventsMax);
+  history.events.resize(3);
+  EXPECT_EQ(history, rare);
+}
+
+TEST(EventHistory, AShutdownExplainsOnlyWhatFollowedIt) {
+  const EventHistory history{
+      .events = {SeenAt(1, EventKind::kNodeDown), SeenAt(60, EventKind::kStop, "ann"),
+                 SeenAt(61, EventKind::kNodeDown), SeenAt(62, EventKind::kRestart)}};
+  std::string shown;
+  for (const ClusterEvent& event : history.Condensed())
+    shown += event.text + ":" + event.actor.user + " ";
+  EXPECT_EQ(shown, "restart:ann stop:ann node-down: ");
+}
+
+TEST(EventHistory, OlderReleasesGetVersion1AndCannotEraseAnActor) {
+  const EventHistory history{
+      .events = {SeenAt(1, EventKind::kUser, "ann"), SeenAt(2, EventKind::kRequest)}};
+  const std::string for_members = EncodeEventsForOldMembers(history);
+  const std::string for_tools = EncodeEventsForOldTools(history);
+  EXPECT_EQ(for_members[0], 1);
+  EXPECT_EQ(for_tools[0], 1);
+  EXPECT_EQ(DecodeEvents(for_tools).value_or(EventHistory()).events.size(), 2);
+  EventHistory returned = DecodeEvents(for_members).value_or(EventHistory());
+  ASSERT_EQ(returned.events.size(), 1);
+  EXPECT_FALSE(EventHistory(history).Merge(returned));
+  returned.Merge(history);
+  EXPECT_EQ(returned.events[0].actor.user, "ann");
+}
+
 TEST(EventHistory, MembersAgreeWhateverTheirClocksAndTheOrderOfMerging) {
   const sim::Seeds seeds = sim::Seeds::FromEnvironment(20);
   for (uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
@@ -87,7 +138,7 @@ TEST(EventHistory, ReadsAFileOfVersion1) {
 }
 
 TEST(EventHistory, EveryDamagedByteIsNoticed) {
-  const EventHistory history{.events = {MoveAt(1), MoveAt(2)}};
+  const EventHistory history{.events = {MoveAt(1), SeenAt(2, EventKind::kRequest, "FLUSHDB")}};
   const std::string bytes = EncodeEvents(history);
   EXPECT_EQ(DecodeEvents(bytes), history);
   for (size_t at = 0; at < bytes.size(); ++at) {

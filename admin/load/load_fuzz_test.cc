@@ -34,6 +34,7 @@ void CheckLoadInput(std::string_view bytes) {
     EventHistory merged{history->log};
     merged.Merge(*history);
     CHECK(DecodeEvents(EncodeEvents(merged)) == merged);
+    CHECK(DecodeEvents(EncodeEventsForOldMembers(merged)).has_value());
   }
 }
 

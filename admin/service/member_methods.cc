@@ -171,6 +171,7 @@ absl::Status OnRecoverQuorum(RunningCall& call, const wire::RecoverQuorumRequest
 absl::Status OnRestart(RunningCall& call, const wire::RestartRequest&, wire::RestartReply*) {
   RETURN_IF_ERROR(call.state.options.check_restart());
   call.Audit();  // The node may stop before the call ends.
+  const auto cause = call.Explain(CauseScope::kStop);
   return call.control().Restart();
 }
 

@@ -1,15 +1,20 @@
 """slotmesh events."""
 
+import json
 import os
 import time
+from typing import Any
 
+from harness.node import Node
+from harness.on_call import page
+from harness.process import Process
+from harness.resp import RespError
 from harness.skewed import SkewedTest
 from harness.suite import slotmesh_only
 from harness.waits import wait_until
 
 
-@slotmesh_only("its tool")
-class EventsTest(SkewedTest):
+class EventsCase(SkewedTest):
     def events(self):
         return self.json("events", "--count", 1000)["events"]
 
@@ -26,6 +31,12 @@ class EventsTest(SkewedTest):
 
         return wait_until(found, 20, f"one event has {text}", pause=0.1)
 
+    def shown_by(self, node: Node, route: str) -> Any:
+        return json.loads(page(node, f"/api/{route}")[1])
+
+
+@slotmesh_only("its tool")
+class EventsTest(EventsCase):
     def test_each_kind_has_its_time_and_cause_and_survives_a_restart_of_all(self):
         first, second, third = self.form(6, 1)[:3]
         heir, spare = self.cluster.replica_of(second), self.cluster.replica_of(third)
@@ -65,3 +76,150 @@ class EventsTest(SkewedTest):
         second.kill()
         self.await_event("setting", "to 88", "slotmesh")
         self.await_event("join", f"{second.address} joined", "slotmesh create")
+
+
+@slotmesh_only("its tool")
+class OutageEventsTest(EventsCase):
+    def outages(self, node: Node, since: float) -> list[str]:
+        return sorted(one["text"] for one in self.shown_by(node, "events")["events"]
+                      if one["outage"] and one["unix_ms"] >= since * 1000)
+
+    def test_a_lost_majority_is_recorded_meanwhile_and_once_after_the_repair(self) -> None:
+        survivor, *lost = self.form(3)
+        begin = time.time()
+        for node in lost:
+            node.kill()
+        self.await_event("majority-lost", "was lost", "reaches 1 of 3 voters")
+        expected = [f"the majority of the voters {verb}" for verb in ("was lost", "is back")]
+        for node in lost:
+            self.await_event("node-down", f"{node.address} failed", "")
+            expected += [f"{node.address} failed", f"the shard of {node.address} stopped serving",
+                         f"{node.address} is back", f"the shard of {node.address} serves again"]
+        for node in lost:
+            node.start()
+
+        def recorded() -> bool:
+            for node in self.nodes:
+                self.assertEqual(self.outages(node, begin), sorted(expected))
+            return True
+
+        wait_until(recorded, 30, "each member has each event once", pause=0.2)
+        merged = self.json("events", "--since", f"{time.time() - begin + 5:.0f}s", node=survivor)
+        self.assertCountEqual([one["text"] for one in merged["events"] if one["outage"]], expected)
+
+    def test_a_member_that_was_only_cut_off_withdraws_the_failures_of_the_others(self) -> None:
+        lone = self.form(3, options={"enable-debug-command": "yes"})[2]
+        begin = time.time()
+        lone.call("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -2)
+        wait_until(lambda: "was lost" in str(self.outages(lone, begin)), 20, "it misses the others")
+        self.await_event("node-down", f"{lone.address} failed", "")
+        lone.call("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -1)
+        wait_until(lambda: [lone.address in text for text in self.outages(lone, begin)]
+                   == [True] * 4, 30, "only its own outage remains", pause=0.2)
+
+    def test_a_rolling_restart_differs_from_a_crash_and_a_follower_survives_both(self) -> None:
+        self.form(4, 1)
+        follower = Process([self.settings.cli_binary, "events", "--follow", "-o", "json", "--node",
+                            ",".join(node.address for node in self.nodes)], self.path("follower"))
+        follower.start()
+        self.addCleanup(follower.kill)
+        self.tool("rolling-restart")
+        for node in self.nodes:
+            event = self.await_event("restart", node.address, "slotmesh rolling-restart")
+            self.assertIn("127.0.0.1:", event["address"])
+        self.assertEqual({one["cause"] for one in self.events()
+                          if one["kind"] in ("failover", "node-down")},
+                         {"slotmesh rolling-restart"})
+        self.cluster.wait_healthy()
+        victim = self.nodes[0]
+        victim.kill()
+        failed = f"{victim.address} failed"
+        wait_until(lambda: failed in follower.log(), 20, "the follower prints the failure")
+        victim.start()
+
+        def restarts() -> list[str]:
+            lines = [json.loads(one) for one in follower.log().splitlines() if one.endswith("}")]
+            return [one["cause"] for one in lines if one["text"] == f"{victim.address} restarted"]
+
+        wait_until(lambda: len(restarts()) > 1, 20, "the follower prints the restart")
+        self.assertEqual(restarts(), ["slotmesh rolling-restart", ""])
+
+    def test_findings_say_when_they_began_although_nobody_asked_then(self) -> None:
+        asked, full, dead = self.form(3)
+        alone = Node(self.settings, self.home, cluster=False)
+        self.addCleanup(alone.release)
+        alone.start()
+        begin = time.time()
+        for node in (full, alone):
+            node.call("CONFIG", "SET", "maxmemory", 1)
+        dead.kill()
+        wait_until(lambda: self.outages(asked, begin), 20, "the failure is noticed")
+        time.sleep(3)  # The states last while nobody asks.
+        end = time.time()
+        for node, state in ((asked, "shard-down"), (full, "memory-full"), (alone, "memory-full")):
+            answers = [self.json(command, node=node, code=None) for command in ("check", "status")]
+            [since] = {one["since_unix_ms"] for answer in (*answers, self.shown_by(node, "cluster"))
+                       for one in answer["findings"] if one["state"] == state}
+            self.assertTrue(begin <= since / 1000 < end, (state, begin, since, end))
+            self.assertIn(time.strftime("Since %Y-%m-%d %H:%M:%S UTC", time.gmtime(since // 1000)),
+                          self.tool("check", node=node, code=1))
+
+
+@slotmesh_only("its tool")
+class AuditTest(EventsCase):
+    def test_each_successful_command_is_one_event_with_its_user_and_address(self) -> None:
+        first, second, third = self.form(3)
+        self.tool("users", "set", "ann", "on", ">pw", "~*", "+@all")
+        for number, node in enumerate((second, third)):
+            self.tool("database", "create", number, "--on", node.address)
+        library = "#!lua name=lib\nredis.register_function('f', function() return 'hunter2' end)"
+        with first.connect() as plain, first.connect_single() as single:
+            for connection in (plain, single):
+                connection.call("AUTH", "ann", "pw")
+            clients = plain.call("CLIENT", "INFO") + single.call("CLIENT", "INFO")
+            plain.call("CONFIG", "SET", "timeout", 77, "masterauth", "hunter2")
+            plain.pipeline([("MULTI",), ("ACL", "SETUSER", "bob", ">hunter2"),
+                            ("CLUSTER", "BUMPEPOCH"), ("EXEC",)])
+            plain.call("FUNCTION", "LOAD", library)
+            plain.call("EVAL", "return redis.call('FLUSHDB')", 0)
+            for refused in ("CONFIG SET timeout x", "FUNCTION DELETE none", "CLUSTER ADDSLOTS 1"):
+                self.assertIsInstance(plain.try_call(*refused.split()), RespError)
+            for command in ("CONFIG SET timeout 88", "FLUSHALL", "FLUSHDB", "SET k v"):
+                single.call(*command.split())
+            self.tool("config", "set", "cluster-wide-changes", "yes")
+            plain.call("ACL", "SETUSER", "eve", ">hunter2")
+            plain.send("SHUTDOWN")
+            first.process.wait(20)
+        first.start()
+        self.await_event("restart", first.address, "SHUTDOWN")
+        events = [one for one in self.events() if one["user"] == "ann" and not one["outage"]]
+        self.assertCountEqual([one["text"].split(" on ")[0] for one in events], [
+            "CONFIG SET timeout 77 masterauth (redacted)", "ACL SETUSER bob ...",
+            "CLUSTER BUMPEPOCH", "FUNCTION LOAD lib", "FLUSHDB of database 0",
+            "CONFIG SET timeout 88 through the single port", "FLUSHALL through the single port",
+            "FLUSHDB of database 0 through the single port", "the user 'eve' was set", "SHUTDOWN",
+            f"{first.address} restarted"])
+        for one in events:
+            self.assertIn(f" addr={one['address']} ".encode(), clients)
+        self.await_event("request", "timeout 88", "")
+        self.assertNotIn(b"hunter2", first.call("SERVERLOAD", "EVENTLOG"))
+        self.assertIn("by 'ann' from 127.0.0.1:", " ".join(self.narrow("events").split()))
+
+    def test_a_rotation_is_one_event_and_a_flood_is_counted(self) -> None:
+        first, second = self.form(2, options={"cluster-secret": "the first secret of the test"})
+        self.tool("secret", "rotate")
+        with first.connect() as connection:
+            connection.pipeline([("FLUSHDB",)] * 3000)
+
+        def counts() -> list[int]:
+            events = self.shown_by(second, "events")["events"]
+            return [one["count"] for one in events if "FLUSHDB" in one["text"]]
+
+        rotation = self.await_event("setting", "secret", "slotmesh secret rotate")
+        self.assertEqual(rotation["text"], "the secret was rotated")
+        self.assertIn("127.0.0.1:", rotation["address"])
+        wait_until(lambda: sum(counts()) == 3000, 20, "another member has the count", pause=0.2)
+        self.assertLess(len(counts()), 50)
+        later = self.json("events", "--since", rotation["time"])["events"]
+        self.assertEqual({one["kind"] for one in later}, {"setting", "request"})
+        self.assertIn("--since takes", self.tool("events", "--since", "lately", code=2))

@@ -105,6 +105,11 @@ Dispatcher::Result Dispatcher::ExecuteParked(Client& client) {
     client.single.relay = SinglePortState::Relay::kNone;
     return client.close_after_reply ? Result::kClose : Result::kDone;
   }
+  // The outcome of an audited command that has waited, alone or within EXEC, is known only now.
+  if (const Command* const last = client.last_command;
+      last != nullptr && Has(last->flags(), Flag::kAudited | Flag::kRunsTransaction)) {
+    engine_.role->Audit(client, *last, {});
+  }
   if (client.parked.empty()) {
     // A wait has ended with the reply that was written meanwhile.
     NoteIfSeen(engine_, client, *client.last_command);
@@ -191,6 +196,8 @@ uint64_t Dispatcher::Call(Client& client, const Command& command, Args args, Req
   if (engine_.messages.tracking.active() || !engine_.messages.monitors.empty()) [[unlikely]] {
     TellReadersAndMonitors(ctx, args, first_run);
   }
+  if (Has(command.flags(), Flag::kAudited) && !IsReplayed(origin)) [[unlikely]]
+    engine_.role->Audit(client, command, args);
   accounting_.RecordRun(ctx, args, {ticks, reply_begin, first_run, waited_for_keys});
   return ticks;
 }

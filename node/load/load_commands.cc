@@ -87,15 +87,16 @@ void LoadClients(CommandContext& ctx, Args args) {
   ctx.reply().Bulk(admin::EncodeReport(ctx.family<LoadReports>().Clients({order->second}, *count)));
 }
 
+template <auto kEncode>
 void LoadEvents(CommandContext& ctx, Args) {
   const admin::EventHistory* const events = ctx.family<LoadReports>().events();
   if (events == nullptr) return ctx.reply().Error("ERR only a cluster has events");
-  ctx.reply().Bulk(admin::EncodeEvents(*events));
+  ctx.reply().Bulk(kEncode(*events));
 }
 
 void LoadHelp(CommandContext& ctx, Args) {
   constexpr std::string_view kLines[] = {
-      "NOW | SLOTS | KEYS | HOTKEYS | COUNTALL | CLIENTS | EVENTS",
+      "NOW | SLOTS | KEYS | HOTKEYS | COUNTALL | CLIENTS | EVENTS | EVENTLOG",
       "    Used by 'slotmesh top', 'load', 'keys', 'clients' and 'events'. The replies are binary.",
   };
   ReplyHelp(ctx.reply(), "SERVERLOAD", kLines);
@@ -163,7 +164,15 @@ constexpr CommandSpec kLoadSubcommands[] = {
      .complexity = "O(N) for the N clients",
      .arguments = "order:string count:integer"},
     {.name = "events",
-     .handler = &LoadEvents,
+     .handler = &LoadEvents<admin::EncodeEventsForOldTools>,
+     .arity = Arity::Exactly(2),
+     .flags = kLoadFlags,
+     .group = "server",
+     .since = "8.8.0",
+     .summary = "The cluster's events without their users, for older tools.",
+     .complexity = "O(N) for the N events"},
+    {.name = "eventlog",
+     .handler = &LoadEvents<admin::EncodeEvents>,
      .arity = Arity::Exactly(2),
      .flags = kLoadFlags,
      .group = "server",

@@ -17,6 +17,7 @@ Administration::Administration(const MemberEnvironment& env, bus::Authenticator&
           {.auth = auth,
            .causes = causes_,
            .family = family,
+           .events = [this]() -> MemberEvents& { return *events_; },
            .build_view = [this] { return observer_->BuildView(); },
            .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
            .close_bus = std::bind_front(&Administration::CloseBus, this, /*only_if_open=*/false),
@@ -25,6 +26,7 @@ Administration::Administration(const MemberEnvironment& env, bus::Authenticator&
       config_({.engine = env.engine,
                .settings = env.settings,
                .executor = env.executor,
+               .causes = causes_,
                .config = [this]() -> MemberConfig& { return *shared_; },
                .state = [&family]() -> ClusterState& { return *family.state; },
                .close_open_bus =
@@ -51,11 +53,12 @@ admin::AdminServiceOptions Administration::ServiceOptions(slots::BootId boot) {
           .log = [this](const std::string& line) { env_.log.Warning(line); }};
 }
 
-void Administration::Attach(ControlDriver& driver, ClusterObserver& observer,
-                            MemberConfig& shared) {
+void Administration::Attach(ControlDriver& driver, ClusterObserver& observer, MemberConfig& shared,
+                            MemberEvents& events) {
   driver_ = &driver;
   observer_ = &observer;
   shared_ = &shared;
+  events_ = &events;
 }
 
 void Administration::Stop() {

@@ -25,7 +25,8 @@ class Administration {
                  const ClusterFamily& family, slots::BootId boot, uint64_t seed);
 
   // Call before the engine's event loop runs.
-  void Attach(ControlDriver& driver, ClusterObserver& observer, MemberConfig& shared);
+  void Attach(ControlDriver& driver, ClusterObserver& observer, MemberConfig& shared,
+              MemberEvents& events);
   // Call several times a second, also while a script is busy.
   void Tick() { urgent_.Tick(); }
   // Ends all calls. Call when the event loop has ended, before the attached parts are destroyed.
@@ -44,6 +45,7 @@ class Administration {
   std::atomic<ControlDriver*> driver_ = nullptr;  // The service's threads read it.
   ClusterObserver* observer_ = nullptr;
   MemberConfig* shared_ = nullptr;
+  MemberEvents* events_ = nullptr;
   EventCauses causes_;
   const std::unique_ptr<ClusterAdmin> control_;
   UrgentAdmin urgent_;

@@ -106,8 +106,13 @@ class Admin : public ClusterAdmin {
         [this, question](const auto& done) { env_.load.AskAll(question, done); });
   }
   std::shared_ptr<const void> Explain(admin::CauseScope scope, const std::string& cause,
-                                      const admin::Actor&) override {
-    return deps_.causes.Begin(scope, cause);
+                                      const admin::Actor& actor) override {
+    return deps_.causes.Begin(scope, cause, actor);
+  }
+  void Audit(const std::string& request, const admin::Actor& actor) override {
+    const std::string two_words =
+        request.substr(0, request.find_first_of(" :", request.find(' ') + 1));
+    env_.executor.Post([=, this] { deps_.events().Audit({two_words, request, actor}); });
   }
   absl::StatusOr<admin::LibrariesState> Libraries() override;
   absl::StatusOr<std::string> LoadLibrary(const std::string& text, bool replace,
@@ -351,7 +356,12 @@ absl::Status Admin::RecoverQuorum(absl::Duration timeout) {
                        timeout);
 }
 
-absl::Status Admin::Restart() { return env_.executor.Call(env_.restart); }
+absl::Status Admin::Restart() {
+  return env_.executor.Call<absl::Status>([this] {
+    deps_.events().ExpectStop();
+    return env_.restart();
+  });
+}
 
 absl::Status Admin::Detach(absl::Duration timeout) {
   return AwaitDecision(

@@ -10,7 +10,7 @@
 #include "gossip/bus/auth.h"
 #include "node/cluster/commands/cluster_family.h"
 #include "node/cluster/serving/cluster_state.h"
-#include "node/member/events/event_causes.h"
+#include "node/member/events/member_events.h"
 #include "node/member/member_environment.h"
 
 namespace slotmesh::node {
@@ -20,7 +20,8 @@ class ClusterAdmin : public admin::ClusterControl {
   struct Dependencies {
     bus::Authenticator& auth;  // For questions to other members.
     EventCauses& causes;
-    const ClusterFamily& family;  // Complete before the executor runs its first task.
+    const ClusterFamily& family;            // Complete before the executor runs its first task.
+    std::function<MemberEvents&()> events;  // Engine thread.
     // Returns the current view. Called on the engine thread.
     std::function<admin::ClusterView()> build_view;
     // Makes this node's reports carry HealthReport::ordinal_limit. Engine thread.

@@ -37,12 +37,16 @@ absl::StatusOr<std::unique_ptr<ClusterNode>> ClusterNode::Start(
 
 ClusterNode::~ClusterNode() {
   if (admin_ != nullptr) admin_->Stop();
+  if (events_ != nullptr) {
+    events_->Stop();
+    router_->frames().SendBatches();
+  }
   declared_.reset();
   load_.reset();
-  events_.reset();
   single_.reset();
   observer_.reset();
   role_.reset();
+  events_.reset();
   migrations_.reset();
   staged_.reset();
   driver_.reset();
@@ -121,7 +125,7 @@ absl::Status ClusterNode::Open() {
   family_.forwarder = &router_->forwarder();
   StartSharedConfig();
   StartSinglePort();
-  admin_->Attach(*driver_, *observer_, *shared_);
+  admin_->Attach(*driver_, *observer_, *shared_, *events_);
   env_.settings.OnChange(kAnnounced, [this](const Config& changed) {
     const absl::StatusOr<slots::NodeInfo> info = WhatToAnnounce(changed);
     if (info.ok()) driver_->Announce(*info);
@@ -208,8 +212,11 @@ void ClusterNode::StartSharedConfig() {
                                                                 .log = env_.log,
                                                                 .loaded_modules = loaded_modules,
                                                                 .draw_secret = draw_secret});
-  events_ = std::make_unique<MemberEvents>(MemberEvents::Dependencies{
-      env_.engine, *state_, router_->nodes(), *shared_, admin_->causes(), env_.log});
+  events_ = std::make_unique<MemberEvents>(
+      MemberEvents::Dependencies{env_.engine, *state_, router_->nodes(), *shared_, admin_->causes(),
+                                 env_.log, env_.executor.poster()});
+  role_->set_audit(&events_->clients());
+  observer_->set_outages(&events_->outages());
   load_ = std::make_unique<MemberLoad>(env_, *state_, admin_->control(), events_->history());
 }
 

@@ -59,7 +59,7 @@ class ClusterNode {
   void ReloadCertificates();
 
   ClusterFamily& family() { return family_; }
-  SharedChanges& shared_changes() { return events_->changes(); }
+  SharedChanges& shared_changes() { return events_->clients(); }
   RelayHost& relay_host() { return single_->host(); }
   BusFaults& bus_faults() { return *driver_; }
   modules::ClusterView& module_view() { return router_->module_view(); }

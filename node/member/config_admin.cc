@@ -90,6 +90,7 @@ absl::StatusOr<ConfigReport> ConfigAdmin::Report(bool with_users) {
 }
 
 absl::StatusOr<SharedOutcome> ConfigAdmin::Change(std::vector<SharedEdit> edits) {
+  env_.causes.LimitTo(edits);
   const auto submit = [this, edits = std::move(edits)](const auto& done) {
     env_.config().Submit(edits, done);
   };

@@ -8,6 +8,7 @@
 #include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/shared/member_config.h"
 #include "node/member/engine_executor.h"
+#include "node/member/events/event_causes.h"
 
 namespace slotmesh::node {
 
@@ -18,6 +19,7 @@ class ConfigAdmin : public admin::ConfigControl {
     Engine& engine;
     const ConfigStore& settings;
     EngineExecutor& executor;
+    EventCauses& causes;
     std::function<MemberConfig&()> config;
     std::function<ClusterState&()> state;
     // Makes the members agree on a secret for the bus, if they need one and have none.

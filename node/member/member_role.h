@@ -15,6 +15,7 @@
 #include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/serving/synced_writes.h"
 #include "node/engine/shard_role.h"
+#include "node/member/events/client_audit.h"
 #include "node/replication/replication.h"
 
 namespace slotmesh::node {
@@ -40,6 +41,7 @@ class MemberRole final : public ShardRole {
 
   // Call once, after the node's files are loaded. Until then FollowMap() does nothing.
   void OnLoaded();
+  void set_audit(ClientAudit* audit) { audit_ = audit; }
   bool loaded() const { return loaded_; }
   // Makes this node a primary or a replica, as the current slot map says.
   void FollowMap();
@@ -70,6 +72,9 @@ class MemberRole final : public ShardRole {
   bool HandOver(const ReplicaAddress& replica, std::function<void(bool)> done) override;
   bool StagesMoves() const override;
   void DropStaged() override { deps_.staged.Clear(); }
+  void Audit(const Client& client, const Command& command, Args args) override {
+    if (audit_ != nullptr) audit_->OnCommand(client, command, args);
+  }
   bool ServesSlots() const override;
   std::string_view DownReason() const override { return state_.down_reason(); }
   void EngineTurned() override;
@@ -81,6 +86,7 @@ class MemberRole final : public ShardRole {
 
   const Dependencies deps_;
   ClusterState& state_;
+  ClientAudit* audit_ = nullptr;
   bool loaded_ = false;
   uint64_t loaded_offset_ = 0;  // The replication offset right after the files were loaded.
   int64_t last_tick_ms_ = 0;

@@ -300,6 +300,11 @@ void RelayedClient::Answer(std::string_view reply) {
   const bool failed = parts_.empty() && reply.starts_with('-');
   while (failed && requests_.front().role == Role::kFlushPart) requests_.pop_front();
   const RelayedRequest& request = requests_.front();
+  if (request.role == Role::kFlushLast && !failed) [[unlikely]] {
+    const Args args = request.args.view();
+    if (const Command* const command = engine_.registry.Resolve(args))
+      engine_.role->Audit(client_, *command, args);
+  }
   const bool shown = !request.silent && request.role != Role::kFlushPart;
   if (!parts_.empty()) [[unlikely]] {
     OutputBuffer parts = std::exchange(parts_, {});

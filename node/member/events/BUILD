@@ -8,6 +8,7 @@ cc_folder(
     deps = [
         "//admin/load",
         "//admin/view",
+        "//functions/engine",
         "//node/cluster/control",
         "//node/cluster/link",
         "//node/cluster/serving",
@@ -26,5 +27,6 @@ cc_tests(
     deps = [
         ":events",
         "//admin/view:testing",
+        "//gossip/sim",
     ],
 )

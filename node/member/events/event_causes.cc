@@ -1,8 +1,8 @@
 #include "node/member/events/event_causes.h"
 
-#include "node/engine/access_control.h"
-#include "slots/base/plain_text.h"
-#include "slots/base/strings.h"
+#include "absl/strings/ascii.h"
+#include "node/config/directives.h"
+#include "node/member/events/event_text.h"
 
 namespace slotmesh::node {
 namespace {
@@ -20,40 +20,62 @@ std::optional<admin::CauseScope> ScopeOfKind(admin::EventKind kind) {
     case EventKind::kUser:
     case EventKind::kSetting:
       return admin::CauseScope::kConfig;
-    case EventKind::kRestart:
-      break;
+    case EventKind::kStop:
+      return admin::CauseScope::kStop;
+    default:
+      return std::nullopt;
   }
-  return std::nullopt;
+}
+
+std::optional<std::set<std::string>> SubjectsOfEdits(const std::vector<SharedEdit>& edits) {
+  using Kind = SharedEdit::Kind;
+  std::set<std::string> subjects;
+  for (const SharedEdit& edit : edits) {
+    if (edit.kind == Kind::kImportUsers || edit.kind == Kind::kClear) return std::nullopt;
+    const std::string name = absl::AsciiStrToLower(edit.name);
+    subjects.insert(edit.kind >= Kind::kAcceptSecret ? kSecretSubject : name);
+    if (const Directive* const directive = FindDirective(name)) subjects.emplace(directive->name);
+    if (name == "requirepass") subjects.insert("default");
+  }
+  if (edits.size() > 1) subjects.insert("");  // The subject of an event for many changes.
+  return subjects;
 }
 
 }  // namespace
 
-std::shared_ptr<const void> EventCauses::Begin(admin::CauseScope scope, std::string cause) {
-  auto begun = std::make_shared<const Cause>(scope, std::move(cause));
+std::shared_ptr<const void> EventCauses::Begin(admin::CauseScope scope, const std::string& text,
+                                               const admin::Actor& actor) {
+  auto begun = std::make_shared<Cause>(Cause{scope, EventText(text), EventActor(actor)});
   const std::lock_guard<std::mutex> lock(mutex_);
   std::erase_if(causes_, [](const auto& one) { return one.expired(); });
   causes_.push_back(begun);
   return begun;
 }
 
-std::optional<std::string> EventCauses::Find(admin::EventKind kind) {
+void EventCauses::LimitTo(const std::vector<SharedEdit>& edits) {
   const std::lock_guard<std::mutex> lock(mutex_);
-  for (const std::weak_ptr<const Cause>& one : causes_) {
-    const std::shared_ptr<const Cause> cause = one.lock();
-    if (cause != nullptr && cause->first == ScopeOfKind(kind)) return cause->second;
+  for (auto one = causes_.rbegin(); one != causes_.rend(); ++one) {
+    const std::shared_ptr<Cause> cause = one->lock();
+    if (cause == nullptr || cause->thread != std::this_thread::get_id()) continue;
+    cause->subjects = SubjectsOfEdits(edits);
+    return;
   }
-  return std::nullopt;
 }
 
-void ExplainedChanges::Submit(std::vector<SharedEdit> edits, Done done) {
-  constexpr size_t kNameBytesMax = 64;
-  const Client* const client = engine_.running.client;
-  if (client == nullptr) return changes_.Submit(std::move(edits), std::move(done));
-  const std::string user = PrintableText(AccessControl::NameOf(*client).substr(0, kNameBytesMax));
-  changes_.Submit(std::move(edits),
-                  [cause = causes_.Begin(admin::CauseScope::kConfig,
-                                         StrCat("a command of the user '", user, "'")),
-                   done = std::move(done)](const auto& outcome) { done(outcome); });
+bool EventCauses::Explain(admin::ClusterEvent* event) {
+  const std::lock_guard<std::mutex> lock(mutex_);
+  for (const std::weak_ptr<Cause>& one : causes_) {
+    const std::shared_ptr<Cause> cause = one.lock();
+    if (cause == nullptr || cause->scope != ScopeOfKind(event->kind)) continue;
+    if (cause->subjects.has_value() &&
+        cause->subjects->erase(absl::AsciiStrToLower(event->subject)) == 0)
+      continue;
+    event->cause = cause->text;
+    event->actor = cause->actor;
+    event->source = admin::ClusterEvent::Source::kInitiator;
+    return true;
+  }
+  return false;
 }
 
 }  // namespace slotmesh::node

@@ -7,44 +7,39 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
-#include <utility>
+#include <thread>
 #include <vector>
 
 #include "admin/load/events.h"
-#include "node/engine/engine.h"
-#include "node/engine/shared_changes.h"
+#include "node/config/shared_edit.h"
 
 namespace slotmesh::node {
 
 class EventCauses {
  public:
   // The cause holds while the result lives.
-  std::shared_ptr<const void> Begin(admin::CauseScope scope, std::string cause);
-  // The oldest cause that may explain this kind of event. Changes run in the order of their
-  // arrival.
-  std::optional<std::string> Find(admin::EventKind kind);
+  std::shared_ptr<const void> Begin(admin::CauseScope scope, const std::string& text,
+                                    const admin::Actor& actor);
+  // Makes the calling thread's latest cause explain only one change of each edited name. Otherwise
+  // its actor would be blamed for the changes that others make at the same time.
+  void LimitTo(const std::vector<SharedEdit>& edits);
+  // Gives the event the oldest cause that fits, because changes run in the order of their arrival.
+  // Returns false if none fits.
+  bool Explain(admin::ClusterEvent* event);
 
  private:
-  using Cause = std::pair<admin::CauseScope, std::string>;
+  struct Cause {
+    admin::CauseScope scope;
+    std::string text;
+    admin::Actor actor;
+    std::thread::id thread = std::this_thread::get_id();
+    std::optional<std::set<std::string>> subjects = {};  // In lower case. Absent if any fits.
+  };
 
   std::mutex mutex_;
-  std::vector<std::weak_ptr<const Cause>> causes_;
-};
-
-// Passes the changes of clients on to `changes`, and names their user as the cause. Engine thread.
-class ExplainedChanges final : public SharedChanges {
- public:
-  // Borrows all three.
-  ExplainedChanges(const Engine& engine, SharedChanges& changes, EventCauses& causes)
-      : engine_(engine), changes_(changes), causes_(causes) {}
-
-  void Submit(std::vector<SharedEdit> edits, Done done) override;
-
- private:
-  const Engine& engine_;
-  SharedChanges& changes_;
-  EventCauses& causes_;
+  std::vector<std::weak_ptr<Cause>> causes_;
 };
 
 }  // namespace slotmesh::node

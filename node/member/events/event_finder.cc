@@ -5,12 +5,11 @@
 #include <string>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "admin/view/cluster_view.h"
 #include "node/cluster/link/peers.h"
+#include "node/cluster/link/rotated_secret.h"
 #include "node/cluster/shared/config_follower.h"
-#include "node/config/directives.h"
-#include "slots/base/plain_text.h"
+#include "node/member/events/event_text.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
 
@@ -44,15 +43,11 @@ class EventFinder {
  private:
   ClusterEvent& Add(EventKind kind, std::string subject, const std::string& text) {
     return events_.emplace_back(ClusterEvent{
-        .kind = kind, .subject = std::move(subject), .text = Cut(text), .cause = kRequested});
+        .kind = kind, .subject = std::move(subject), .text = EventText(text), .cause = kRequested});
   }
   static void Observe(const std::string& cause, ClusterEvent& event) {
-    event.cause = Cut(cause);
+    event.cause = EventText(cause);
     event.source = ClusterEvent::Source::kObserved;
-  }
-  static std::string Cut(const std::string& text) {
-    constexpr size_t kBytesMax = 200;  // Its escapes still fit into a text of the encoding.
-    return PrintableText(text.substr(0, kBytesMax));
   }
   void Stamp(size_t first, const slots::MapVersion& from, const slots::MapVersion& to) {
     for (size_t i = first; i < events_.size(); ++i) {
@@ -83,8 +78,12 @@ class EventFinder {
     for (const slots::NodeInfo& node : map_.data().nodes) {
       const slots::NodeInfo* const old = old_map_.FindNode(node.id);
       if (old == nullptr) Add(EventKind::kJoin, node.id.ToHex(), Address(node.id) + " joined");
-      if (HasRestarted(node.id))
-        Add(EventKind::kRestart, node.id.ToHex(), Address(node.id) + " restarted").cause.clear();
+      if (HasRestarted(node.id)) {
+        ClusterEvent& event =
+            Add(EventKind::kRestart, node.id.ToHex(), Address(node.id) + " restarted");
+        event.cause.clear();
+        event.boot = before_.decided->BootOf(node.id);
+      }
       const slots::ShardInfo* const shard = map_.ShardOf(node.id);
       if (shard == nullptr || shard->primary == node.id) continue;
       if (old != nullptr && old->shard == node.shard) continue;
@@ -153,24 +152,32 @@ class EventFinder {
     }
   }
 
-  // The console shows events without a login, so they hold only short values that are no secret.
   static std::string ShownValue(const ConfigRecord& record) {
-    if (record.key.kind == ConfigKind::kSetting && record.value.empty()) return " to nothing";
-    constexpr size_t kBytesMax = 24;
-    const Directive* const directive = FindDirective(record.key.name);
-    const bool plain = std::ranges::all_of(
-        record.value, [](char c) { return absl::ascii_isalnum(c) || c == '-'; });
-    const bool shown = record.key.kind == ConfigKind::kSetting && directive != nullptr &&
-                       !directive->Has(kSensitive) && plain && record.value.size() <= kBytesMax;
-    return shown ? StrCat(" to ", record.value) : "";
+    if (record.key.kind != ConfigKind::kSetting) return "";
+    if (record.value.empty()) return " to nothing";
+    return MayShowSetting(record.key.name, record.value) ? StrCat(" to ", record.value) : "";
+  }
+
+  // EventHistory::Condensed() shows only the last step that one request has reached.
+  void FindRotationStep() {
+    constexpr const char* kSteps[] = {"the secret was reset", "a rotation of the secret began",
+                                      "the secret was rotated, and the old one is still accepted",
+                                      "the secret was rotated"};
+    const RotatedSecret secret = RotatedSecret::In(*after_.config.stored);
+    if (secret == RotatedSecret::In(*before_.config.stored)) return;
+    size_t step = secret.current.empty() ? 0 : 3;
+    if (!secret.other().empty()) step = secret.next.empty() ? 2 : 1;
+    Add(EventKind::kSetting, kSecretSubject, kSteps[step]).serial = step;
   }
 
   void FindConfigChanges() {
     constexpr size_t kListedMax = 10;  // An import must not push all else out of the history.
     const SharedConfig& config = *after_.config.stored;
     if (after_.config.stored == before_.config.stored) return;
+    FindRotationStep();
     std::map<EventKind, std::vector<std::pair<std::string, std::string>>> changes;
     for (const ConfigKey& key : DifferingKeys(before_.config.stored->records(), config.records())) {
+      if (key.kind == ConfigKind::kSecret) continue;
       const bool is_user = key.kind == ConfigKind::kUser || key.kind == ConfigKind::kDeletedUser;
       const ConfigRecord* const record =
           config.Find(is_user ? ConfigKind::kUser : key.kind, key.name);
@@ -178,7 +185,7 @@ class EventFinder {
       const std::string what = record != nullptr ? " was set" + ShownValue(*record)
                                : deleted         ? " was deleted"
                                                  : " was reset";
-      const std::pair change(Cut(key.name), DescribeRecord(key) + what);
+      const std::pair change(EventText(key.name), DescribeRecord(key) + what);
       auto& list = changes[is_user ? EventKind::kUser : EventKind::kSetting];
       if (list.size() > kListedMax || std::ranges::count(list, change) == 0) list.push_back(change);
     }
@@ -202,6 +209,12 @@ class EventFinder {
 
 std::vector<ClusterEvent> FindEvents(const ClusterPicture& before, const ClusterPicture& after) {
   return EventFinder(before, after).Find();
+}
+
+void PlaceEvent(const slots::MapVersion& version, ClusterEvent* event) {
+  event->generation = version.generation;
+  event->sequence = std::max<uint64_t>(version.sequence, 1);
+  event->after = event->sequence - 1;
 }
 
 }  // namespace slotmesh::node

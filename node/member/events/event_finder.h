@@ -14,6 +14,9 @@ namespace slotmesh::node {
 std::vector<admin::ClusterEvent> FindEvents(const ClusterPicture& before,
                                             const ClusterPicture& after);
 
+// Orders an event that is no change of the map behind the changes up to `version`.
+void PlaceEvent(const slots::MapVersion& version, admin::ClusterEvent* event);
+
 }  // namespace slotmesh::node
 
 #endif  // SLOTMESH_NODE_MEMBER_EVENTS_EVENT_FINDER_H_

@@ -1,9 +1,9 @@
 // Keeps this member's copy of the cluster's events, in memory and in
 // `<cluster-config-file>.events`.
 //
-// The member records what its pictures show. It sends the events that it has caused to all members,
-// because only it knows their cause. After a start or an outage, it fetches the histories of a few
-// members. None of this is needed for serving, so a failure only loses events.
+// The member records what its pictures show. It sends its requests and the changes that it has
+// caused to all members, because only it knows their actors. After a start or an outage, it fetches
+// the histories of a few members. Serving needs none of this, so a failure only loses events.
 //
 // Engine thread only. Borrows its dependencies.
 #ifndef SLOTMESH_NODE_MEMBER_EVENTS_MEMBER_EVENTS_H_
@@ -14,14 +14,20 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "admin/load/events.h"
 #include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/serving/outage_log.h"
 #include "node/engine/all_nodes.h"
+#include "node/member/events/client_audit.h"
 #include "node/member/events/event_causes.h"
+#include "node/member/events/event_exchange.h"
+#include "node/member/events/outage_finder.h"
+#include "node/member/events/request_tally.h"
 #include "node/threads/paced_writer.h"
 #include "slots/base/log.h"
+#include "slots/base/posted_tasks.h"
 #include "slots/ledger/log_disk.h"
 
 namespace slotmesh::node {
@@ -30,9 +36,8 @@ class MemberEvents {
  public:
   // The other members need a moment to record this node's own return.
   static constexpr int64_t kFetchAfterMillis = 2000;
-  static constexpr int kFetchedMembers = 3;
-  // A large cluster gets the caused events in one message, once none has followed for this long.
-  static constexpr int64_t kQuietMillis = 1000;
+  // If the node still runs this long after a request to stop, that shutdown has failed.
+  static constexpr absl::Duration kShutdownTimeMax = absl::Minutes(10);
 
   struct Dependencies {
     const Engine& engine;
@@ -41,6 +46,7 @@ class MemberEvents {
     SharedChanges& changes;
     EventCauses& causes;
     Log& log;
+    TaskPoster post;
   };
 
   // Reads the file.
@@ -49,23 +55,37 @@ class MemberEvents {
   const admin::EventHistory& history() const { return history_; }
   // Call after the engine has taken up a picture, and several times a second.
   void Step(bool has_loaded);
-  // For the commands of clients.
-  SharedChanges& changes() { return changes_; }
+  ClientAudit& clients() { return clients_; }
+  const OutageFinder& outages() const { return outages_; }
+  void Audit(const AuditedRequest& request);
+  // Makes the running operation with CauseScope::kStop the cause of the coming shutdown.
+  void ExpectStop();
+  // Records the shutdown. Call once, when the event loop has ended.
+  void Stop();
 
  private:
-  void Record(const ClusterPicture& before, const ClusterPicture& after);
+  absl::Time Now() const { return absl::FromUnixMillis(deps_.engine.now_ms); }
+  std::string OwnAddress() const;
   void LogOutages(bool has_loaded);
-  void Fetch();
-  void SendCaused();
-  void Merge(const std::optional<admin::EventHistory>& other);
+  void ChangeLog(const slots::LogId& log);
+  void RecordChanges(const ClusterPicture& before, const ClusterPicture& after);
+  void RecordRequests(absl::Time now);
+  // Records and publishes events about this process.
+  void RecordOwn(std::vector<admin::ClusterEvent> events);
+  void OnFetched(const admin::EventHistory& fetched);
+  void Merge(const admin::EventHistory& other);
+  void OnHistoryChanged();
   bool Save(const admin::EventHistory& history);  // On the writer's thread.
 
   const Dependencies deps_;
-  ExplainedChanges changes_{deps_.engine, deps_.changes, deps_.causes};
-  OutageLog outages_;
   admin::EventHistory history_;
-  admin::EventHistory caused_;  // Not sent yet.
-  int64_t send_at_ns_ = 0;
+  ClientAudit clients_;
+  EventExchange exchange_;
+  RequestTally requests_;
+  OutageFinder outages_;
+  OutageLog outage_log_;
+  admin::ClusterEvent stop_request_;  // The time, cause and actor of the latest one.
+  Lifetime lifetime_;
   std::shared_ptr<const ClusterPicture> last_;  // The last picture with a map. Null before that.
   std::optional<int64_t> fetch_at_ns_;
   std::unique_ptr<ledger::LogDisk> folder_;  // Null if it cannot be opened.
