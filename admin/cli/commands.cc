@@ -71,12 +71,12 @@ void AcceptYes(Subcommand* command) {
 std::vector<Subcommand> AllCommands(const CliEnvironment& environment) {
   std::vector<Subcommand> all;
   for (const std::vector<Subcommand>& group :
-       {ViewCommands(),       LoadCommands(),      KeysCommands(),           ActivityCommands(),
-        LayoutCommands(),     MemberCommands(),    DatabaseCommands(),       RecoveryCommands(),
-        PodCommands(),        CallCommands(),      ImportCommands(),         BackupCommands(),
-        RestoreCommands(),    FunctionsCommands(), ModulesCommands(),        UsersCommands(),
-        ConfigCommands(),     SecretCommands(),    DevCommands(environment), FileCommands(),
-        CompletionCommands(), HelpCommands()}) {
+       {ViewCommands(),     LoadCommands(),       KeysCommands(),      ActivityCommands(),
+        EventsCommands(),   LayoutCommands(),     MemberCommands(),    DatabaseCommands(),
+        RecoveryCommands(), PodCommands(),        CallCommands(),      ImportCommands(),
+        BackupCommands(),   RestoreCommands(),    FunctionsCommands(), ModulesCommands(),
+        UsersCommands(),    ConfigCommands(),     SecretCommands(),    DevCommands(environment),
+        FileCommands(),     CompletionCommands(), HelpCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   for (Subcommand& command : all) AcceptYes(&command);

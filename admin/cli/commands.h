@@ -19,6 +19,7 @@ std::vector<Subcommand> ViewCommands();
 std::vector<Subcommand> LoadCommands();
 std::vector<Subcommand> KeysCommands();
 std::vector<Subcommand> ActivityCommands();
+std::vector<Subcommand> EventsCommands();
 std::vector<Subcommand> LayoutCommands();
 std::vector<Subcommand> MemberCommands();
 std::vector<Subcommand> DatabaseCommands();

@@ -1,4 +1,4 @@
-// slotmesh slowlog, clients and events.
+// slotmesh slowlog and clients.
 #include <algorithm>
 #include <map>
 #include <memory>
@@ -143,67 +143,6 @@ Subcommand ListCommand(const std::string& name, const std::string& summary, cons
           .read_only = true};
 }
 
-struct EventsArguments {
-  std::string kind;
-  int count = 30;
-};
-
-// A member that is down leaves no gap, because the others have seen the same events.
-absl::StatusOr<EventHistory> GatherEvents(MemberPorts& ports) {
-  std::vector<std::optional<EventHistory>> histories(ports.members().size());
-  ports.ForEachWithProgress([&](MemberPorts::Member& member, size_t i) {
-    const absl::StatusOr<node::ReplyValue> reply = member.Ask({"SERVERLOAD", "EVENTS"});
-    if (reply.ok()) histories[i] = DecodeEvents(reply->text);
-    return reply.status();
-  });
-  if (ports.MissingJson().size() == histories.size()) return ports.members().front().fault;
-  EventHistory all{slots::LogId::FromHex(ports.status().log()).value_or(slots::LogId())};
-  for (const std::optional<EventHistory>& history : histories) {
-    if (history.has_value()) all.Merge(*history);
-  }
-  return all;
-}
-
-int Events(const Invocation& cli, const EventsArguments& args) {
-  MemberPorts ports(cli, MemberPorts::Choice::kAll);
-  ports.LimitWait(absl::Seconds(2));
-  if (absl::Status found = ports.Find(); !found.ok()) return cli.Fail(found);
-  const absl::StatusOr<EventHistory> history = GatherEvents(ports);
-  if (!history.ok()) return cli.Fail(history.status());
-  std::vector<ClusterEvent> events = history->Condensed();
-  std::erase_if(events, [&](const ClusterEvent& event) {
-    return !args.kind.empty() && NameOf(event.kind) != args.kind;
-  });
-  events.resize(std::min<size_t>(events.size(), args.count));
-  std::ranges::reverse(events);
-  std::string text =
-      events.empty() ? "no events\n" : "TIME (UTC)           KIND      EVENT AND CAUSE\n";
-  for (const ClusterEvent& event : events) {
-    absl::StrAppendFormat(&text, "%s  %-8s  %s%s\n", UtcText("%Y-%m-%d %H:%M:%S", event.time),
-                          ToAbsl(NameOf(event.kind)), PrintableText(event.Sentence()),
-                          event.cause.empty() ? "" : StrCat(" (", PrintableText(event.cause), ")"));
-  }
-  cli.environment.out(cli.json ? Dump({{"events", JsonOf(events)}})
-                               : Wrapped(text, cli.environment.width));
-  return kExitOk;
-}
-
-Subcommand EventsCommand() {
-  const auto args = std::make_shared<EventsArguments>();
-  return {.name = "events",
-          .summary = "List what happened in the cluster, and who caused it",
-          .examples = {{"Show the last five failovers", "events --kind failover --count 5"}},
-          .options = {{.name = "--kind",
-                       .value = &args->kind,
-                       .help = "Only events of this kind",
-                       .value_name = "KIND",
-                       .choices = {"failover", "move", "join", "removal", "role", "restart", "user",
-                                   "setting"}},
-                      RowsOption(&args->count, EventHistory::kEventsMax)},
-          .action = WithArguments(&Events, args),
-          .read_only = true};
-}
-
 }  // namespace
 
 std::vector<Subcommand> ActivityCommands() {
@@ -212,8 +151,7 @@ std::vector<Subcommand> ActivityCommands() {
                       {"time", "duration"}),
           ListCommand("clients", "List the clients of all nodes",
                       {"Find forgotten connections", "clients --by idle"}, &Clients,
-                      {"memory", "commands", "age", "idle"}),
-          EventsCommand()};
+                      {"memory", "commands", "age", "idle"})};
 }
 
 }  // namespace slotmesh::admin
