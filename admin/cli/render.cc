@@ -119,6 +119,10 @@ std::string FindingsText(const Findings& findings, size_t width) {
         Wrapped(absl::StrFormat("%-9s%s%s%s\n", SeverityWord(finding.severity()), finding.state(),
                                 finding.state().empty() ? "" : ": ", PrintableText(finding.text())),
                 width);
+    if (finding.since_unix_ms() != 0) {
+      text += absl::FormatTime("         Since %Y-%m-%d %H:%M:%S UTC.\n",
+                               absl::FromUnixMillis(finding.since_unix_ms()), absl::UTCTimeZone());
+    }
     const std::string prose(
         absl::StripTrailingAsciiWhitespace(absl::StripSuffix(finding.advice(), finding.command())));
     for (const std::string& line : {finding.consequence(), prose}) {

@@ -93,13 +93,15 @@ Json FindingList(const google::protobuf::RepeatedPtrField<wire::Finding>& findin
     const char* const severity = finding.severity() == wire::Finding::ERROR     ? "error"
                                  : finding.severity() == wire::Finding::WARNING ? "warning"
                                                                                 : "info";
-    list.push_back({{"severity", severity},
-                    {"state", finding.state()},
-                    {"text", finding.text()},
-                    {"consequence", finding.consequence()},
-                    {"advice", finding.advice()},
-                    {"command", finding.command()},
-                    {"node", finding.node()}});
+    list.push_back(
+        {{"severity", severity},
+         {"state", finding.state()},
+         {"since_unix_ms", finding.since_unix_ms() != 0 ? Json(finding.since_unix_ms()) : Json()},
+         {"text", finding.text()},
+         {"consequence", finding.consequence()},
+         {"advice", finding.advice()},
+         {"command", finding.command()},
+         {"node", finding.node()}});
   }
   return list;
 }

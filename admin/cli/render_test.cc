@@ -93,6 +93,7 @@ TEST_F(RenderTest, CheckAndStatusPrintAFindingAlikeWithItsCommandAlone) {
   EXPECT_THAT(StatusText(status_), EndsWith(expected));
   EXPECT_THAT(StatusText(status_), HasSubstr("findings 1 error (see below)\n"));
   const Json findings = Json::parse(R"([{"severity": "error", "state": "node-down",
+      "since_unix_ms": null,
       "text": "The cause.", "consequence": "The consequence.", "node": "bbbb",
       "advice": "Remove it: slotmesh remove-node bbbb", "command": "slotmesh remove-node bbbb"}])");
   EXPECT_EQ(Json::parse(CheckJson(check))["findings"], findings);

@@ -21,6 +21,8 @@ Json FindingsJson(const std::vector<Finding>& findings) {
   for (const Finding& finding : findings) {
     list.push_back({{"severity", NameOf(finding.severity)},
                     {"state", NameOf(finding.state)},
+                    {"since_unix_ms",
+                     finding.since.has_value() ? Json(absl::ToUnixMillis(*finding.since)) : Json()},
                     {"text", PrintableText(finding.cause)},
                     {"consequence", PrintableText(finding.consequence)},
                     {"advice", PrintableText(finding.advice)},

@@ -3,10 +3,12 @@
 #include <algorithm>
 
 #include "admin/diagnosis/check_parts.h"
+#include "admin/diagnosis/finding_starts.h"
 
 namespace slotmesh::admin {
+namespace {
 
-std::vector<Finding> Check(const ClusterView& view) {
+std::vector<Finding> UndatedFindings(const ClusterView& view) {
   std::vector<Finding> findings;
   if (!check::CheckOwnIdentity(view, &findings)) return findings;
   if (check::CheckLedger(view, &findings)) {
@@ -39,6 +41,14 @@ std::vector<Finding> Check(const ClusterView& view) {
   std::stable_sort(findings.begin(), findings.end(), [](const Finding& a, const Finding& b) {
     return a.severity != b.severity ? a.severity > b.severity : a.state < b.state;
   });
+  return findings;
+}
+
+}  // namespace
+
+std::vector<Finding> Check(const ClusterView& view) {
+  std::vector<Finding> findings = UndatedFindings(view);
+  if (view.finding_starts.has_value()) DateFindings(*view.finding_starts, view.now, &findings);
   return findings;
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "admin/diagnosis/check_parts.h"
+#include "admin/diagnosis/finding_starts.h"
 #include "admin/view/health_report.h"
 #include "slots/base/strings.h"
 
@@ -155,7 +156,9 @@ class StandaloneCheck {
 }  // namespace
 
 std::vector<Finding> CheckStandalone(const StandaloneState& node) {
-  return StandaloneCheck(node).Run();
+  std::vector<Finding> findings = StandaloneCheck(node).Run();
+  DateFindings(node.finding_starts, std::nullopt, &findings);
+  return findings;
 }
 
 }  // namespace slotmesh::admin

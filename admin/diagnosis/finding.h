@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/time/time.h"
 #include "slots/ids.h"
 
 namespace slotmesh::admin {
@@ -86,7 +87,8 @@ struct Finding {
 
   Severity severity = Severity::kInfo;
   ClusterCondition state = ClusterCondition::kNotServing;
-  slots::NodeId node;  // The member concerned. Zero for the whole cluster.
+  slots::NodeId node;                    // The member concerned. Zero for the whole cluster.
+  std::optional<absl::Time> since = {};  // When the state began, if that is known.
   std::string cause;
   std::string consequence;
   // The next step. If there is a command, the last sentence leads up to it and has no full stop.

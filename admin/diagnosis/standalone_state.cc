@@ -1,5 +1,6 @@
 #include "admin/diagnosis/standalone_state.h"
 
+#include "admin/diagnosis/finding_starts.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -42,6 +43,12 @@ StandaloneState StandaloneStateOf(const std::string& address, const InfoFields& 
   }
   if (text("tls_server_cert_serial") != "none")
     state.certificate_seconds_left = if_present("tls_server_cert_expires_in_seconds");
+  for (int i = 0; i <= static_cast<int>(ClusterCondition::kLast); ++i) {
+    const std::string name(NameOf(static_cast<ClusterCondition>(i)));
+    if (const auto unix_ms = if_present(InfoFieldOfStart(name).c_str()))
+      state.finding_starts[{name, slots::NodeId()}] =
+          absl::FromUnixMillis(static_cast<int64_t>(*unix_ms));
+  }
   return state;
 }
 

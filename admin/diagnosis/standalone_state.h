@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "admin/view/cluster_view.h"
 #include "admin/view/health_report.h"
 #include "admin/view/info_fields.h"
 
@@ -37,6 +38,7 @@ struct StandaloneState {
   uint64_t full_syncs_in_a_row = 0;
   uint64_t replicas_lag_seconds = 0;
   std::optional<uint64_t> certificate_seconds_left;  // 0 once the certificate has expired.
+  FindingStarts finding_starts;
 };
 
 StandaloneState StandaloneStateOf(const std::string& address, const InfoFields& info,

@@ -14,6 +14,7 @@ inline wire::Finding ToWire(const Finding& finding) {
   wire::Finding out;
   out.set_severity(static_cast<wire::Finding::Severity>(finding.severity));
   out.set_state(std::string(NameOf(finding.state)));
+  if (finding.since.has_value()) out.set_since_unix_ms(absl::ToUnixMillis(*finding.since));
   out.set_text(finding.cause);
   out.set_consequence(finding.consequence);
   out.set_advice(AdviceWithCommand(finding));

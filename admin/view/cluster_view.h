@@ -6,10 +6,12 @@
 #define SLOTMESH_ADMIN_VIEW_CLUSTER_VIEW_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/time/time.h"
@@ -85,6 +87,9 @@ struct LedgerState {
   size_t fixed_voters = 0;   // This node's cluster-voters.
 };
 
+// When the findings began, by the name of their state and their node.
+using FindingStarts = std::map<std::pair<std::string, slots::NodeId>, absl::Time>;
+
 struct ClusterView {
   slots::NodeId myself;
   std::shared_ptr<const slots::SlotMap> map;  // Never null.
@@ -108,6 +113,8 @@ struct ClusterView {
   bool balances_load = false;  // cluster-auto-rebalance is memory or cpu.
   // Not zero: the engine thread has been stuck in one task, and this view is that old.
   absl::Duration stuck_for;
+  // Of the node's last periodic diagnosis. Absent before the first one.
+  std::optional<FindingStarts> finding_starts;
 
   // The member's entry in `nodes`. Without an entry it counts as online, and has no report.
   const NodeState& StateOf(const slots::NodeId& id) const;

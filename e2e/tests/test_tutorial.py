@@ -38,6 +38,7 @@ def comparable(output):
     # The page shows only the last line of progress. Its rates depend on the machine.
     output = re.sub(r"^ +\d+%.*\n", "", output, flags=re.MULTILINE)
     output = re.sub(r"^(100%  \S+ slots) .*", r"\1", output, flags=re.MULTILINE)
+    output = re.sub(r"Since [\d-]{10} [\d:]{8} UTC", "Since TIME", output)
     # The rows of a plan are in the order of random ids.
     return PLAN.sub(lambda rows: "".join(sorted(rows[0].splitlines(True))), output)
 

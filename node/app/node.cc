@@ -497,6 +497,11 @@ int Node::Run() {
   parts_->load.Tick();
   parts_->dispatcher.accounting().set_on_slow_request(
       [parts = parts_.get()] { parts->ReportProgress(); });
+  if (parts_->cluster == nullptr) {
+    parts_->cron.OnTick(std::bind_front(&StandaloneObserver::Tick, &parts_->standalone));
+    parts_->server_family.write_findings_info =
+        std::bind_front(&StandaloneObserver::WriteInfo, &parts_->standalone);
+  }
   parts_->cron.Start();
   parts_->BeginLoading();
   parts_->io.run();

@@ -6,7 +6,6 @@
 
 #include "modules/api/groups.h"
 #include "modules/defragmenter.h"
-#include "node/app/standalone_source.h"
 #include "node/data/hash.h"
 #include "node/persist/output_file.h"
 #include "node/process/version.h"
@@ -197,11 +196,7 @@ Node::Parts::Parts(const Environment& environment)
                .functions = &functions},
               modules::WholeApi()),
       defragmentation(io, engine, modules.defragmenter()),
-      console({engine,
-               [this] {
-                 return GatherStandaloneState({engine, clients, replication, data_files, backups});
-               },
-               load, executor.poster(),
+      console({engine, [this] { return standalone.Gather(); }, load, executor.poster(),
                [this] {
                  return cluster == nullptr ? std::nullopt : std::optional(cluster->BuildView());
                }}) {}

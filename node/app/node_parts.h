@@ -22,6 +22,7 @@
 #include "node/app/node.h"
 #include "node/app/process_control.h"
 #include "node/app/settings.h"
+#include "node/app/standalone_source.h"
 #include "node/backup/backups.h"
 #include "node/clients/client_table.h"
 #include "node/cluster/commands/cluster_family.h"
@@ -180,6 +181,7 @@ struct Node::Parts {
   std::unique_ptr<FileClaims> file_claims;  // Null outside cluster mode.
   ClusterFamily no_cluster;
   std::unique_ptr<ClusterNode> cluster;  // Null outside cluster mode.
+  StandaloneObserver standalone{{engine, clients, replication, data_files, backups}};
   ConsoleRoutes console;
   EnginePulse pulse{engine.clock};
   std::unique_ptr<admin::HttpServer> http;

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string>
 
+#include "admin/diagnosis/check_standalone.h"
+#include "admin/diagnosis/finding_starts.h"
 #include "node/engine/memory_limit.h"
 #include "node/member/own_health.h"
 #include "node/process/version.h"
@@ -36,8 +38,6 @@ admin::HealthReport StandaloneHealth(const MetricsSources& sources) {
   return report;
 }
 
-}  // namespace
-
 admin::StandaloneState GatherStandaloneState(const MetricsSources& sources) {
   const Engine& engine = sources.engine;
   const Config& config = engine.config;
@@ -63,6 +63,28 @@ admin::StandaloneState GatherStandaloneState(const MetricsSources& sources) {
         std::max<int64_t>(0, certificate->expires_s - engine.now_ms / kMillisPerSecond);
   }
   return state;
+}
+
+}  // namespace
+
+admin::StandaloneState StandaloneObserver::Gather() {
+  admin::StandaloneState state = GatherStandaloneState(sources_);
+  state.finding_starts = starts_;
+  starts_ =
+      admin::StartsOf(admin::CheckStandalone(state), absl::FromUnixMillis(sources_.engine.now_ms));
+  state.finding_starts = starts_;
+  return state;
+}
+
+void StandaloneObserver::Tick() {
+  if (sources_.engine.turn_ns < diagnose_at_ns_) return;
+  diagnose_at_ns_ = sources_.engine.turn_ns + kDiagnoseEveryNanos;
+  Gather();
+}
+
+void StandaloneObserver::WriteInfo(InfoText& text) const {
+  for (const auto& [finding, since] : starts_)
+    text.Add(admin::InfoFieldOfStart(finding.first), absl::ToUnixMillis(since));
 }
 
 }  // namespace slotmesh::node

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "admin/diagnosis/check.h"
+#include "admin/diagnosis/finding_starts.h"
 #include "admin/view/cluster_control.h"
 #include "gossip/bus/frame.h"
 #include "node/member/balancer_thread.h"
@@ -54,9 +56,30 @@ absl::Duration ClusterObserver::Uptime() const {
 
 void ClusterObserver::Tick() {
   faults_.Tick();
-  if (reported_ == sources_.state.shared_picture()) return;
-  reported_ = sources_.state.shared_picture();
-  reports_.Update(reported_->peers, Uptime());
+  if (reported_ != sources_.state.shared_picture()) {
+    reported_ = sources_.state.shared_picture();
+    reports_.Update(reported_->peers, Uptime());
+  }
+  if (Uptime() >= diagnose_at_) NoteFindingStarts();
+}
+
+// The pause grows with the cluster, so that the share of the CPU does not.
+void ClusterObserver::NoteFindingStarts() {
+  using State = admin::ClusterCondition;
+  constexpr absl::Duration kPauseMin = absl::Seconds(1);
+  constexpr absl::Duration kPausePerMember = absl::Milliseconds(50);
+  const admin::ClusterView view = BuildView();
+  diagnose_at_ = Uptime() + std::max(kPauseMin, kPausePerMember * view.nodes.size());
+  std::vector<admin::Finding> findings = admin::Check(view);
+  // The events also know the outages that began before this process.
+  for (admin::Finding& finding : findings) {
+    const bool is_outage = finding.state == State::kNodeDown ||
+                           finding.state == State::kShardDown ||
+                           finding.state == State::kMajorityAway;
+    if (!is_outage || outages_ == nullptr) continue;
+    if (const auto since = outages_->DownSince(finding.node)) finding.since = since;
+  }
+  finding_starts_ = admin::StartsOf(findings, view.now);
 }
 
 void ClusterObserver::ReportScaleDown(uint32_t ordinal_limit) {
@@ -153,7 +176,8 @@ admin::ClusterView ClusterObserver::BuildView() const {
                  .fixed_voters = static_cast<size_t>(sources_.engine.config.cluster_voters)},
       .faults = picture.faults,
       .activity = activity_,
-      .balances_load = BalancePolicyOf(sources_.engine.config).has_value()};
+      .balances_load = BalancePolicyOf(sources_.engine.config).has_value(),
+      .finding_starts = finding_starts_};
   for (const slots::NodeInfo& node : view.map->data().nodes) {
     admin::NodeState& out = view.nodes.emplace_back(
         node.id == view.myself ? OwnState() : PeerState(node.id, remembered));

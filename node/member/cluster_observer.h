@@ -13,6 +13,7 @@
 
 #include "admin/view/cluster_view.h"
 #include "node/cluster/driver/disk_health.h"
+#include "node/member/events/outage_finder.h"
 #include "node/member/lasting_faults.h"
 #include "node/member/member_role.h"
 #include "node/member/own_health.h"
@@ -25,7 +26,7 @@ class ClusterObserver {
   ClusterObserver(const HealthSources& sources, const MemberRole& role)
       : sources_(sources), role_(role), faults_(sources) {}
 
-  // Takes up the reports in the current picture, and looks for own faults.
+  // Takes up the reports in the current picture, looks for own faults, and dates new findings.
   // Call several times a second.
   void Tick();
   // This node's report, encoded for gossip.
@@ -35,6 +36,7 @@ class ClusterObserver {
   // See ClusterControl::ScaleDown.
   void ReportScaleDown(uint32_t ordinal_limit);
   void set_has_config_problems(bool has) { has_config_problems_ = has; }
+  void set_outages(const OutageFinder* outages) { outages_ = outages; }
   void set_disk(const DiskCondition& disk) { disk_ = disk; }
   void set_backup(std::optional<uint32_t> age_seconds, bool failing) {
     backup_age_seconds_ = age_seconds;
@@ -44,6 +46,7 @@ class ClusterObserver {
   void set_activity(std::string activity) { activity_ = std::move(activity); }
 
  private:
+  void NoteFindingStarts();
   absl::Time Wall() const;
   absl::Duration Uptime() const;
   admin::HealthReport OwnHealth() const;
@@ -63,6 +66,9 @@ class ClusterObserver {
   std::optional<uint32_t> backup_age_seconds_;
   bool backup_fails_ = false;
   DiskCondition disk_;
+  const OutageFinder* outages_ = nullptr;
+  std::optional<admin::FindingStarts> finding_starts_;
+  absl::Duration diagnose_at_;  // Of Uptime().
 };
 
 }  // namespace slotmesh::node

@@ -136,6 +136,7 @@ void InfoServer(const InfoSource& source, InfoText& text) {
            absl::StrReplaceAll(source.engine.config.availability_zone, {{"\r", " "}, {"\n", " "}}));
   const std::optional<int64_t> shutdown_ms = source.family.shutdown.millis_left();
   if (shutdown_ms.has_value()) text.Add("shutdown_in_milliseconds", *shutdown_ms);
+  if (source.family.write_findings_info != nullptr) source.family.write_findings_info(text);
 }
 
 void InfoTls(const InfoSource& source, InfoText& text) {

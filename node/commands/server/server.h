@@ -129,7 +129,8 @@ struct ServerFamily {
   const Certificates* certificates = nullptr;  // For INFO; null: there are none.
   BusFaults* bus_faults = nullptr;             // For DEBUG; null outside cluster mode.
   SharedChanges* shared = nullptr;             // Null outside cluster mode.
-  std::function<void(InfoText&)> write_backup_info = nullptr;  // Null: there are no backups.
+  std::function<void(InfoText&)> write_backup_info = nullptr;    // Null: there are no backups.
+  std::function<void(InfoText&)> write_findings_info = nullptr;  // Null in cluster mode.
   BufferAccount snapshot_buffers = {};
   std::unique_ptr<HotKeys> hot_keys = {};  // What HOTKEYS has found; null: it was not asked.
   EventClasses event_classes = {};
