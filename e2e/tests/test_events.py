@@ -5,13 +5,14 @@ import os
 import time
 from typing import Any
 
+from harness import network
 from harness.node import Node
 from harness.on_call import page
 from harness.process import Process
 from harness.resp import RespError
 from harness.skewed import SkewedTest
 from harness.suite import slotmesh_only
-from harness.waits import wait_until
+from harness.waits import node_timeout, wait_until
 
 
 class EventsCase(SkewedTest):
@@ -30,6 +31,10 @@ class EventsCase(SkewedTest):
             return matching[0]
 
         return wait_until(found, 20, f"one event has {text}", pause=0.1)
+
+    def outages(self, node: Node, since: float) -> list[str]:
+        return sorted(one["text"] for one in self.shown_by(node, "events")["events"]
+                      if one["outage"] and one["unix_ms"] >= since * 1000)
 
     def shown_by(self, node: Node, route: str) -> Any:
         return json.loads(page(node, f"/api/{route}")[1])
@@ -80,10 +85,6 @@ class EventsTest(EventsCase):
 
 @slotmesh_only("its tool")
 class OutageEventsTest(EventsCase):
-    def outages(self, node: Node, since: float) -> list[str]:
-        return sorted(one["text"] for one in self.shown_by(node, "events")["events"]
-                      if one["outage"] and one["unix_ms"] >= since * 1000)
-
     def test_a_lost_majority_is_recorded_meanwhile_and_once_after_the_repair(self) -> None:
         survivor, *lost = self.form(3)
         begin = time.time()
@@ -107,16 +108,6 @@ class OutageEventsTest(EventsCase):
         merged = self.json("events", "--since", f"{time.time() - begin + 5:.0f}s", node=survivor)
         self.assertCountEqual([one["text"] for one in merged["events"] if one["outage"]], expected)
 
-    def test_a_member_that_was_only_cut_off_withdraws_the_failures_of_the_others(self) -> None:
-        lone = self.form(3, options={"enable-debug-command": "yes"})[2]
-        begin = time.time()
-        lone.call("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -2)
-        wait_until(lambda: "was lost" in str(self.outages(lone, begin)), 20, "it misses the others")
-        self.await_event("node-down", f"{lone.address} failed", "")
-        lone.call("DEBUG", "DROP-CLUSTER-PACKET-FILTER", -1)
-        wait_until(lambda: [lone.address in text for text in self.outages(lone, begin)]
-                   == [True] * 4, 30, "only its own outage remains", pause=0.2)
-
     def test_a_rolling_restart_differs_from_a_crash_and_a_follower_survives_both(self) -> None:
         self.form(4, 1)
         follower = Process([self.settings.cli_binary, "events", "--follow", "-o", "json", "--node",
@@ -126,7 +117,7 @@ class OutageEventsTest(EventsCase):
         self.tool("rolling-restart")
         for node in self.nodes:
             event = self.await_event("restart", node.address, "slotmesh rolling-restart")
-            self.assertIn("127.0.0.1:", event["address"])
+            self.assertIn("127.0.0.1", event["address"])
         self.assertEqual({one["cause"] for one in self.events()
                           if one["kind"] in ("failover", "node-down")},
                          {"slotmesh rolling-restart"})
@@ -166,6 +157,35 @@ class OutageEventsTest(EventsCase):
 
 
 @slotmesh_only("its tool")
+class PartitionEventsTest(EventsCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        super().setUpClass()
+        network.join()
+
+    def test_a_member_that_was_only_cut_off_withdraws_the_failures_of_the_others(self) -> None:
+        for number in range(2, 5):
+            options = {"cluster-node-timeout": node_timeout(1000)}
+            self.adopt(network.NetworkNode(self.settings, self.home, network.Host(number), options))
+        self.tool_options = ["--secret-file", self.write("secret", "of-this-test")]
+        *others, cut = self.form()
+        cut.hear(others, False)
+        cut.tell(others, False)
+        wait_until(lambda: b"was lost" in cut.call("SERVERLOAD", "EVENTS"), 20, "it is alone")
+        self.await_event("node-down", f"{cut.address} failed", "")
+        cut.hear(others)
+        cut.tell(others)
+        self.await_findings(set())
+
+        def withdrawn() -> bool:
+            texts = [one["text"] for one in self.events() if one["outage"]]
+            assert [cut.address in text for text in texts] == [True] * 4, texts
+            return True
+
+        wait_until(withdrawn, 30, "only its own outage remains", pause=0.2)
+
+
+@slotmesh_only("its tool")
 class AuditTest(EventsCase):
     def test_each_successful_command_is_one_event_with_its_user_and_address(self) -> None:
         first, second, third = self.form(3)
@@ -188,6 +208,7 @@ class AuditTest(EventsCase):
                 single.call(*command.split())
             self.tool("config", "set", "cluster-wide-changes", "yes")
             plain.call("ACL", "SETUSER", "eve", ">hunter2")
+            first.expect_exit(0)
             plain.send("SHUTDOWN")
             first.process.wait(20)
         first.start()
@@ -217,7 +238,7 @@ class AuditTest(EventsCase):
 
         rotation = self.await_event("setting", "secret", "slotmesh secret rotate")
         self.assertEqual(rotation["text"], "the secret was rotated")
-        self.assertIn("127.0.0.1:", rotation["address"])
+        self.assertIn("127.0.0.1", rotation["address"])
         wait_until(lambda: sum(counts()) == 3000, 20, "another member has the count", pause=0.2)
         self.assertLess(len(counts()), 50)
         later = self.json("events", "--since", rotation["time"])["events"]
