@@ -1,11 +1,34 @@
 #include "admin/cli/cli.h"
 
+#include <variant>
+
 #include "admin/cli/commands.h"
 #include "admin/cli/global_options.h"
 #include "admin/cli/syntax/parser.h"
 #include "admin/session/profile.h"
 
 namespace slotmesh::admin {
+namespace {
+
+// The values of all options that name nodes.
+std::vector<std::string*> TypedNodes(const CommandPath& path) {
+  std::vector<std::string*> names;
+  for (const Subcommand* const command : path) {
+    for (const Option& option : command->options) {
+      if (option.completes != Completes::kMember && option.completes != Completes::kAddress)
+        continue;
+      if (option.is_list()) {
+        for (std::string& name : *std::get<std::vector<std::string>*>(option.value))
+          names.push_back(&name);
+      } else {
+        names.push_back(std::get<std::string*>(option.value));
+      }
+    }
+  }
+  return names;
+}
+
+}  // namespace
 
 int RunCli(const std::vector<std::string>& arguments, const CliEnvironment& environment) {
   GlobalArguments global;
@@ -20,7 +43,8 @@ int RunCli(const std::vector<std::string>& arguments, const CliEnvironment& envi
   if (command.offline) return command.action(cli);
   global.connect.node_given = parsed.given.contains("--node");
   global.connect.timeout_seconds = absl::ToDoubleSeconds(global.timeout);
-  const absl::Status completed = CompleteOptions(global.profile, environment, &global.connect);
+  const absl::Status completed =
+      CompleteOptions(global.profile, environment, &global.connect, TypedNodes(parsed.path));
   return completed.ok() ? command.action(cli) : cli.Fail(completed);
 }
 

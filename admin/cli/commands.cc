@@ -11,7 +11,8 @@ namespace {
 
 constexpr char kToolRemarks[] = R"(
 Values:
-  MEMBER    HOST:PORT, a port or host alone, an id, or the start of an id
+  MEMBER    HOST:PORT, a URL, a port or host alone, an id, or the start of an id
+  URL       redis://USER:PASSWORD@HOST:PORT, or rediss:// for TLS
   DURATION  Such as 500ms, 30s, 1h30m or 7d
 
 Variables, each for the option of the same name:
@@ -88,7 +89,7 @@ Subcommand ToolCommand(GlobalArguments* global, const CliEnvironment& environmen
   return {.name = "slotmesh",
           .summary = "Form, watch and change slotmesh clusters",
           .examples = {{"Start a trial cluster on this machine", "dev up"},
-                       {"Look at a cluster elsewhere", "status --node db1:7000"}},
+                       {"Look at a cluster elsewhere", "status --node rediss://db1:7000"}},
           .options = GlobalOptions(global),
           .subcommands = AllCommands(environment),
           .remarks = kToolRemarks};

@@ -58,7 +58,7 @@ std::vector<Option> GlobalOptions(GlobalArguments* args) {
        .completes = Completes::kFile},
       {.name = "--tls-ca",
        .value = &connect.tls_ca_file,
-       .help = "Certificate of the cluster's CA (PEM)",
+       .help = "The CA to trust instead of the system's (PEM)",
        .completes = Completes::kFile},
       {.name = "--timeout",
        .value = &args->timeout,

@@ -4,6 +4,7 @@
 #include <array>
 #include <filesystem>
 #include <optional>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -12,7 +13,9 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "admin/session/connect.h"
+#include "admin/session/node_url.h"
 #include "node/resp/split_args.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/base/text_file.h"
 #include "slots/base/text_lines.h"
@@ -31,13 +34,17 @@ absl::Status Unusable(std::string_view what, const std::string& path, const absl
       StrCat("cannot use the ", what, " ", path, ": ", ToStd(cause.message())));
 }
 
+std::filesystem::path ProfileFolder(const CliEnvironment& environment) {
+  const std::filesystem::path home = environment.getenv("HOME").value_or("");
+  const std::filesystem::path folder = environment.getenv("XDG_CONFIG_HOME").value_or("");
+  return (folder.empty() ? home / ".config" : folder) / "slotmesh";
+}
+
 absl::StatusOr<OptionValues> ReadProfile(const std::string& name,
                                          const CliEnvironment& environment) {
   if (name.empty()) return OptionValues();
   const std::filesystem::path home = environment.getenv("HOME").value_or("");
-  std::filesystem::path folder = environment.getenv("XDG_CONFIG_HOME").value_or("");
-  if (folder.empty()) folder = home / ".config";
-  const std::filesystem::path path = folder / "slotmesh" / (name + ".conf");
+  const std::filesystem::path path = ProfileFolder(environment) / (name + ".conf");
   const absl::StatusOr<std::string> text = ReadSmallFile(path);
   absl::StatusOr<OptionValues> values = text.ok() ? ParseProfile(*text) : text.status();
   if (!values.ok()) return Unusable("profile", path, values.status());
@@ -81,6 +88,13 @@ void FillOptions(OptionValues values, ConnectOptions* options) {
   }
 }
 
+absl::Status ReadUrls(const std::vector<std::string*>& names, ConnectOptions* options) {
+  ASSIGN_OR_RETURN(const UrlAccess access, ReplaceUrls(names));
+  FillOptions({{"user", access.user}, {"password", access.password}}, options);
+  options->tls = options->tls || access.tls;
+  return absl::OkStatus();
+}
+
 absl::Status ReadPassword(ConnectOptions* options) {
   if (!options->login.password.empty() || options->password_file.empty()) return absl::OkStatus();
   const absl::StatusOr<std::string> line = ReadFirstLine(options->password_file);
@@ -115,19 +129,32 @@ absl::StatusOr<OptionValues> ParseProfile(std::string_view text) {
   return values;
 }
 
+std::vector<std::string> ProfileNames(const CliEnvironment& environment) {
+  std::vector<std::string> names;
+  std::error_code no_folder;
+  for (const auto& file :
+       std::filesystem::directory_iterator(ProfileFolder(environment), no_folder)) {
+    if (file.path().extension() == ".conf") names.push_back(file.path().stem());
+  }
+  return names;
+}
+
 absl::Status CompleteOptions(const std::string& profile, const CliEnvironment& environment,
-                             ConnectOptions* options) {
+                             ConnectOptions* options,
+                             const std::vector<std::string*>& typed_nodes) {
+  RETURN_IF_ERROR(ReadUrls(typed_nodes, options));
   const absl::StatusOr<OptionValues> stored = ReadProfile(
       profile.empty() ? environment.getenv("SLOTMESH_PROFILE").value_or("") : profile, environment);
   if (!stored.ok()) return stored.status();
   std::array sources = {ReadVariables(environment), *stored};
   if (!profile.empty()) std::swap(sources[0], sources[1]);
-  std::string tls = options->tls ? "yes" : "";
+  std::string tls;
   for (OptionValues& source : sources) {
     if (tls.empty()) tls = source["tls"];
     FillOptions(std::move(source), options);
+    RETURN_IF_ERROR(ReadUrls({&options->node, &options->stored_node}, options));
   }
-  if (!tls.empty() && !absl::SimpleAtob(tls, &options->tls)) {
+  if (!options->tls && !tls.empty() && !absl::SimpleAtob(tls, &options->tls)) {
     return absl::InvalidArgumentError("SLOTMESH_TLS and a profile's tls take yes or no");
   }
   return ReadPassword(options);

@@ -9,6 +9,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -22,10 +23,16 @@ using OptionValues = std::map<std::string, std::string>;  // By name, without th
 // INVALID_ARGUMENT names the first wrong line, but never shows its text: that may be a password.
 absl::StatusOr<OptionValues> ParseProfile(std::string_view text);
 
+std::vector<std::string> ProfileNames(const CliEnvironment& environment);
+
 // Completes *options, and reads the password file. The profile of --profile, which is `profile`,
 // wins over the variables. They win over the profile of SLOTMESH_PROFILE.
+//
+// URLs become HOST:PORT, also in `typed_nodes`. A URL supplies the parts of the login that its own
+// source lacks. No source can turn off the TLS that a URL asks for.
 absl::Status CompleteOptions(const std::string& profile, const CliEnvironment& environment,
-                             ConnectOptions* options);
+                             ConnectOptions* options,
+                             const std::vector<std::string*>& typed_nodes = {});
 
 }  // namespace slotmesh::admin
 

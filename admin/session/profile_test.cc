@@ -49,6 +49,19 @@ TEST_F(ProfileTest, AProfileAsAnEditorSavesItSuppliesTheOptions) {
   EXPECT_EQ(options->login.password, "two words");
 }
 
+TEST_F(ProfileTest, OnlyTheUrlThatNamesTheClusterSuppliesALoginAndTls) {
+  Write("prod.conf", "node a:1\n");
+  variables_["SLOTMESH_NODE"] = "rediss://u:pw@b:2";
+  variables_["SLOTMESH_TLS"] = "no";
+  EXPECT_EQ(Complete("")->node, "b:2");
+  EXPECT_EQ(Complete("")->login.password, "pw");
+  EXPECT_TRUE(Complete("")->tls);
+  EXPECT_EQ(Complete("prod")->login.password, "");
+  EXPECT_FALSE(Complete("prod")->tls);
+  variables_["SLOTMESH_PASSWORD"] = "variable";
+  EXPECT_EQ(Complete("")->login.password, "variable");
+}
+
 TEST_F(ProfileTest, WhatIsTypedWinsOverTheVariables) {
   Write("prod.conf", "user profile\npassword profile\n");
   Write("pw", "file");

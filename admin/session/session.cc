@@ -37,9 +37,6 @@ absl::StatusOr<NodeLocation> AskLocation(const HostPort& node, const ConnectOpti
 absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options) {
   auto tls = std::make_shared<node::Tls>();
   if (options.tls) {
-    if (options.tls_ca_file.empty()) {
-      return absl::InvalidArgumentError("--tls needs --tls-ca: whose certificates to trust");
-    }
     node::Config config;
     config.tls_ca_cert_file = options.tls_ca_file;
     config.tls_client_cert_file = options.tls_certificate_file;
@@ -47,9 +44,12 @@ absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options) {
     const absl::Status status = tls->ApplyToClient(config);
     if (!status.ok()) return status;
   }
-  return [tls, login = options.login, timeout = options.timeout()](const HostPort& node) {
-    return OpenClient(node, login, timeout, tls->Connect());
-  };
+  // Anybody can get a certificate from a public CA, so such a certificate must name the host.
+  const bool checks_host = options.tls_ca_file.empty();
+  return
+      [tls, checks_host, login = options.login, timeout = options.timeout()](const HostPort& node) {
+        return OpenClient(node, login, timeout, tls->Connect(checks_host ? node.host : ""));
+      };
 }
 
 absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& options,

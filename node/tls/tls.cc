@@ -115,6 +115,12 @@ absl::Status SetTrusted(SSL_CTX* context, const Config& config) {
                 config.tls_ca_cert_dir, "'");
 }
 
+// OpenSSL's variables SSL_CERT_FILE and SSL_CERT_DIR override the system's paths.
+absl::Status TrustSystem(SSL_CTX* context) {
+  return SSL_CTX_set_default_verify_paths(context) == 1 ? absl::OkStatus()
+                                                        : Failed("the system's CAs");
+}
+
 void SetSessions(SSL_CTX* context, const Config& config) {
   SSL_CTX_set_session_id_context(
       context, reinterpret_cast<const unsigned char*>(kSessionKind.data()), kSessionKind.size());
@@ -229,7 +235,10 @@ absl::Status Tls::MakeContext(const Config& config, const Identity& identity, Co
   SSL_CTX_set_mode(context.get(), SSL_MODE_RELEASE_BUFFERS);
   const bool nobody = identity.may_be_nobody && identity.certificate.empty();
   absl::Status status = nobody ? absl::OkStatus() : Show(identity, context.get());
-  if (status.ok()) status = SetTrusted(context.get(), config);
+  const bool trusts_system =
+      identity.may_be_nobody && config.tls_ca_cert_file.empty() && config.tls_ca_cert_dir.empty();
+  if (status.ok())
+    status = trusts_system ? TrustSystem(context.get()) : SetTrusted(context.get(), config);
   if (status.ok()) status = SetProtocols(context.get(), config.tls_protocols);
   if (status.ok()) status = SetCiphers(context.get(), config);
   if (status.ok()) *made = std::move(context);
@@ -281,9 +290,9 @@ std::unique_ptr<TlsSession> Tls::Accept() const {
   return std::unique_ptr<TlsSession>(new TlsSession(accepts_.get(), /*accepts=*/true));
 }
 
-std::unique_ptr<TlsSession> Tls::Connect() const {
+std::unique_ptr<TlsSession> Tls::Connect(const std::string& host) const {
   if (connects_ == nullptr) return nullptr;
-  return std::unique_ptr<TlsSession>(new TlsSession(connects_.get(), /*accepts=*/false));
+  return std::unique_ptr<TlsSession>(new TlsSession(connects_.get(), /*accepts=*/false, host));
 }
 
 }  // namespace slotmesh::node

@@ -56,7 +56,7 @@ class TlsSession {
 
  private:
   friend class Tls;
-  TlsSession(SSL_CTX* context, bool accepts);
+  TlsSession(SSL_CTX* context, bool accepts, const std::string& host = "");
   void Follow(int result);
   void Collect();
 
@@ -81,11 +81,12 @@ class Tls {
   // nothing has changed.
   absl::Status Apply(const Config& config);
   // The same for a program that only connects, with the tls-client-* settings: it need not have a
-  // certificate.
+  // certificate. Without a tls-ca-cert-file, it trusts the system's CAs.
   absl::Status ApplyToClient(const Config& config);
   // Null unless Apply() has found something to be encrypted.
   std::unique_ptr<TlsSession> Accept() const;
-  std::unique_ptr<TlsSession> Connect() const;
+  // The server's certificate must name `host`, unless that is empty.
+  std::unique_ptr<TlsSession> Connect(const std::string& host = "") const;
   // As of the last successful Apply(). The reference stays valid as long as this object.
   const Certificates& certificates() const { return certificates_; }
 

@@ -23,15 +23,26 @@ void ForgetOthersErrors() {
   if (ERR_peek_error() != 0) ERR_clear_error();
 }
 
+// Also sends a host name as SNI, which RFC 6066 forbids for an IP address.
+bool ExpectHost(const std::string& host, SSL* ssl) {
+  X509_VERIFY_PARAM* const checks = SSL_get0_param(ssl);
+  if (X509_VERIFY_PARAM_set1_ip_asc(checks, host.c_str()) == 1) return true;
+  return X509_VERIFY_PARAM_set1_host(checks, host.data(), host.size()) == 1 &&
+         SSL_set_tlsext_host_name(ssl, host.c_str()) == 1;
+}
+
 }  // namespace
 
-TlsSession::TlsSession(SSL_CTX* context, bool accepts)
+TlsSession::TlsSession(SSL_CTX* context, bool accepts, const std::string& host)
     : ssl_(SSL_new(context)), arrived_(BIO_new(BIO_s_mem())), sent_(BIO_new(BIO_s_mem())) {
   CHECK(ssl_ != nullptr && arrived_ != nullptr && sent_ != nullptr);
   BIO_set_mem_eof_return(arrived_, -1);  // Empty is not the end.
   SSL_set_bio(ssl_, arrived_, sent_);
   if (accepts) {
     SSL_set_accept_state(ssl_);
+  } else if (!host.empty() && !ExpectHost(host, ssl_)) {
+    state_ = State::kFailed;
+    error_ = TakeReason();
   } else {
     SSL_set_connect_state(ssl_);
     ForgetOthersErrors();

@@ -17,6 +17,7 @@
 #include "admin/import/evictions.h"
 #include "admin/import/import.h"
 #include "admin/restore/import_file.h"
+#include "admin/session/node_url.h"
 #include "slots/base/plain_text.h"
 
 namespace slotmesh::admin {
@@ -124,6 +125,20 @@ int RunCompare(const Invocation& cli, const ImportArguments& args) {
   return result.ok() ? ReportComparison(cli, *result) : FailCopy(cli, result.status());
 }
 
+// As WithArguments(), but a URL of the other server first supplies the options that are not given.
+Action WithOtherServer(int (*run)(const Invocation&, const ImportArguments&),
+                       std::shared_ptr<ImportArguments> args) {
+  return [run, args = std::move(args)](const Invocation& cli) {
+    const absl::StatusOr<UrlAccess> access = ReplaceUrls({&args->other});
+    if (!access.ok()) return cli.Fail(access.status());
+    OtherServer& server = args->server;
+    if (server.login.user.empty()) server.login.user = access->user;
+    if (server.login.password.empty()) server.login.password = access->password;
+    server.tls = server.tls || access->tls;
+    return run(cli, *args);
+  };
+}
+
 void AddCopyFlags(ImportOptions* flags, std::vector<Option>* options) {
   options->insert(
       options->end(),
@@ -176,54 +191,56 @@ void AddOtherServerOptions(const std::string& role, ImportArguments* args,
 
 Subcommand ImportCommand() {
   const auto args = std::make_shared<ImportArguments>();
-  std::vector<Option> options = {
-      {.name = "source",
-       .value = &args->other,
-       .help = "An RDB file, or HOST:PORT of the server or of any in its cluster. To fill whole "
-               "databases, give a single port as --node",
-       .required = true,
-       .completes = Completes::kFile}};
+  std::vector<Option> options = {{.name = "source",
+                                  .value = &args->other,
+                                  .help = "An RDB file, or HOST:PORT or a URL of the server or of "
+                                          "any in its cluster. To fill whole "
+                                          "databases, give a single port as --node",
+                                  .required = true,
+                                  .completes = Completes::kFile}};
   AddCopyFlags(&args->options, &options);
   AddOtherServerOptions("source", args.get(), &options);
   return {.name = "import",
           .summary = "Copy keys in from an RDB file or a running Redis or Valkey",
           .examples = {{"Copy a server, and follow its changes until Ctrl-C",
-                        "import old:6379 --verify"},
+                        "import redis://old:6379 --verify"},
                        {"Load a file", "import dump.rdb"}},
           .options = std::move(options),
-          .action = WithArguments(&RunCopy, args)};
+          .action = WithOtherServer(&RunCopy, args)};
 }
 
 Subcommand ExportCommand() {
   const auto args = std::make_shared<ImportArguments>();
   args->options.exports = true;
-  std::vector<Option> options = {{.name = "target",
-                                  .value = &args->other,
-                                  .help = "HOST:PORT of the server or of any in its cluster. To "
-                                          "copy whole databases, give a single port as --node",
-                                  .required = true}};
+  std::vector<Option> options = {
+      {.name = "target",
+       .value = &args->other,
+       .help = "HOST:PORT or a URL of the server or of any in its cluster. To "
+               "copy whole databases, give a single port as --node",
+       .required = true}};
   AddCopyFlags(&args->options, &options);
   AddOtherServerOptions("target", args.get(), &options);
   return {.name = "export",
           .summary = "Copy the keys out to a running Redis or Valkey",
           .examples = {{"Copy once, without following changes", "export other:6379 --once"}},
           .options = std::move(options),
-          .action = WithArguments(&RunCopy, args)};
+          .action = WithOtherServer(&RunCopy, args)};
 }
 
 Subcommand CompareCommand() {
   const auto args = std::make_shared<ImportArguments>();
-  std::vector<Option> options = {{.name = "source",
-                                  .value = &args->other,
-                                  .help = "HOST:PORT of the server or of any in its cluster. To "
-                                          "compare whole databases, give a single port as --node",
-                                  .required = true}};
+  std::vector<Option> options = {
+      {.name = "source",
+       .value = &args->other,
+       .help = "HOST:PORT or a URL of the server or of any in its cluster. To "
+               "compare whole databases, give a single port as --node",
+       .required = true}};
   AddOtherServerOptions("source", args.get(), &options);
   return {.name = "compare",
           .summary = "Compare the keys and libraries with a Redis or Valkey",
           .examples = {{"Check a copy at a limited rate", "compare old:6379 --rate-limit 50mb"}},
           .options = std::move(options),
-          .action = WithArguments(&RunCompare, args),
+          .action = WithOtherServer(&RunCompare, args),
           .read_only = true};
 }
 

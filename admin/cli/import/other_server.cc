@@ -51,10 +51,6 @@ absl::StatusOr<OpenConnection> OtherPorts(const Invocation& cli, const OtherServ
   }
   options.tls = server.tls;
   if (!server.tls_ca_file.empty()) options.tls_ca_file = server.tls_ca_file;
-  if (options.tls && options.tls_ca_file.empty()) {
-    return absl::InvalidArgumentError(
-        absl::Substitute("--$0-tls needs --$0-tls-ca: whose certificates to trust", server.role));
-  }
   absl::StatusOr<OpenConnection> open = ClientPorts(options);
   if (!open.ok()) return open;
   return [open = *std::move(open), server](const HostPort& address) -> absl::StatusOr<RespClient> {
