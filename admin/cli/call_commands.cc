@@ -1,6 +1,7 @@
 // slotmesh call.
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,13 +11,17 @@
 #include "admin/cli/commands.h"
 #include "admin/cli/render_reply.h"
 #include "admin/resp/cause.h"
+#include "admin/resp/layout.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/session/connect.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
+
+constexpr int kCallRedirectsMax = 16;
 
 struct CallArguments {
   std::string member;
@@ -24,15 +29,17 @@ struct CallArguments {
   bool all = false;
   bool primaries = false;
   bool replicas = false;
+  bool follow_redirects = false;
 };
 
-absl::Status FromErrorReply(const std::string& error) {
-  absl::Status status = absl::FailedPreconditionError(error);
-  if (CauseOfReply(error) != Cause::kNoAuth) return status;
+// An error reply becomes an error.
+absl::StatusOr<node::ReplyValue> CheckedReply(absl::StatusOr<node::ReplyValue> reply) {
+  if (!reply.ok() || !reply->is_error()) return reply;
+  absl::Status status = absl::FailedPreconditionError(reply->text);
+  if (CauseOfReply(reply->text) != Cause::kNoAuth) return status;
   return WithAdvice(status, "Give --user and --password, or set SLOTMESH_PASSWORD.");
 }
 
-// An error reply becomes an error.
 absl::StatusOr<node::ReplyValue> AskNode(absl::StatusOr<RespClient> client, const HostPort& address,
                                          const std::vector<std::string>& words) {
   if (!client.ok()) return client.status();
@@ -46,16 +53,37 @@ absl::StatusOr<node::ReplyValue> AskNode(absl::StatusOr<RespClient> client, cons
     return WithAdvice(About(address, reply.status()),
                       "The node may have run the command. Check before you repeat it.");
   }
-  if (reply->is_error()) return FromErrorReply(reply->text);
   return reply;
 }
 
+// Leaves the node that has replied in *address.
+absl::StatusOr<node::ReplyValue> AskOwner(const OpenConnection& open, const CallArguments& args,
+                                          HostPort* address) {
+  bool asking = false;
+  for (int redirects = 0;; ++redirects) {
+    ASSIGN_OR_RETURN(RespClient client, open(*address));
+    if (asking) RETURN_IF_ERROR(CheckedReply(client.Ask({"ASKING"})).status());
+    ASSIGN_OR_RETURN(node::ReplyValue reply, AskNode(std::move(client), *address, args.words));
+    const std::optional<HostPort> next =
+        reply.is_error() ? ServerIn(reply.text, *address) : std::nullopt;
+    if (!next) return CheckedReply(std::move(reply));
+    if (!args.follow_redirects || redirects == kCallRedirectsMax) {
+      return WithAdvice(absl::FailedPreconditionError(reply.text),
+                        args.follow_redirects
+                            ? "The nodes keep redirecting the command. Run slotmesh check."
+                            : "Add --follow-redirects to send the command to that node.");
+    }
+    asking = CauseOfReply(reply.text) == Cause::kAsk;
+    *address = *next;
+  }
+}
+
 int CallOne(const Invocation& cli, const CallArguments& args) {
-  const auto address = AddressOfNamed(args.member, cli.connect, cli.environment);
+  auto address = AddressOfNamed(args.member, cli.connect, cli.environment);
   if (!address.ok()) return cli.Fail(address.status());
   const auto open = ClientPorts(cli.connect);
   if (!open.ok()) return cli.Fail(open.status());
-  const auto reply = AskNode((*open)(*address), *address, args.words);
+  const auto reply = AskOwner(*open, args, &*address);
   if (!reply.ok()) return cli.Fail(reply.status());
   cli.environment.out(cli.json ? ReplyJson(ToText(*address), *reply)
                                : ReplyText(*reply, cli.environment.out_terminal));
@@ -76,9 +104,10 @@ int CallMany(const Invocation& cli, const CallArguments& args) {
   words.insert(words.end(), args.words.begin(), args.words.end());
   cluster->ForEachMember(chosen, [&](const wire::Node& node, size_t i) {
     const auto address = ClientAddressOf(node, AddressText(node), cli.connect);
-    replies[i] = address.ok() ? NodeReply{ToText(*address),
-                                          AskNode(cluster->OpenPort(node), *address, words)}
-                              : NodeReply{AddressText(node), address.status()};
+    replies[i] = address.ok()
+                     ? NodeReply{ToText(*address),
+                                 CheckedReply(AskNode(cluster->OpenPort(node), *address, words))}
+                     : NodeReply{AddressText(node), address.status()};
   });
   cli.environment.out(cli.json ? RepliesJson(replies)
                                : RepliesText(replies, cli.environment.out_terminal));
@@ -88,7 +117,13 @@ int CallMany(const Invocation& cli, const CallArguments& args) {
 }
 
 int Call(const Invocation& cli, const CallArguments& args) {
-  if (args.all || args.primaries || args.replicas) return CallMany(cli, args);
+  const bool many = args.all || args.primaries || args.replicas;
+  if (many && args.follow_redirects) {
+    return cli.Fail(
+        absl::InvalidArgumentError("--follow-redirects needs one member, or the key's owner would "
+                                   "run the command repeatedly"));
+  }
+  if (many) return CallMany(cli, args);
   if (!args.words.empty()) return CallOne(cli, args);
   return cli.Fail(
       WithAdvice(absl::InvalidArgumentError("command is required"),
@@ -103,6 +138,7 @@ std::vector<Subcommand> CallCommands() {
       .name = "call",
       .summary = "Send a client command to one node or to many",
       .examples = {{"Ask one node", "call db1:7000 INFO memory"},
+                   {"Read a key, whichever node has it", "call -c db1:7000 GET cart:17"},
                    {"Count the keys of each shard", "call --primaries DBSIZE"}},
       .options = {{.name = "member",
                    .value = &args->member,
@@ -112,6 +148,9 @@ std::vector<Subcommand> CallCommands() {
                   {.name = "--all", .value = &args->all, .help = "Every member, arbiters too"},
                   {.name = "--primaries", .value = &args->primaries, .help = "Every primary"},
                   {.name = "--replicas", .value = &args->replicas, .help = "Every replica"},
+                  {.name = "-c,--follow-redirects",
+                   .value = &args->follow_redirects,
+                   .help = "Follow MOVED and ASK to the key's node. Put -c before the member"},
                   {.name = "command",
                    .value = &args->words,
                    .help = "The command and its arguments; no word after -- is read as an option",

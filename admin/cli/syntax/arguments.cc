@@ -32,7 +32,7 @@ ScannedArguments ScanArguments(const std::vector<std::string>& arguments, const 
     if (!options_ended && word == "--") {
       options_ended = true;
       if (scanned.verbatim_option == nullptr) scanned.for_parser.push_back(word);
-    } else if (!options_ended && IsOption(word)) {
+    } else if (!options_ended && (IsOption(word) || (positionals == 0 && word.starts_with('-')))) {
       scanned.for_parser.push_back(word);
       scanned.json = scanned.json || word == "-ojson" || word == "--output=json";
       const bool takes_value =
