@@ -44,6 +44,7 @@ TEST_F(CompletionTest, OffersSubcommandsAndOptions) {
   EXPECT_EQ(Complete("dev up --pri"), "--primaries|");
   EXPECT_EQ(Complete("--node x reb"), "rebalance|");
   EXPECT_EQ(Complete("--user dev --node h : 1 reb"), "rebalance|");
+  EXPECT_EQ(Complete("help dev u"), "up|");
   EXPECT_EQ(Complete("functions d"), "delete|diff|");
   EXPECT_EQ(Complete("failover --fo"), "--force|");
   EXPECT_EQ(Complete("rebalance --y"), "--yes|");
@@ -76,6 +77,17 @@ TEST_F(CompletionTest, AsksForMembersWithTheTypedConnectionOptions) {
   Complete("--node h : 1 --tls -o json failover --password = '$(false)' --force a");
   EXPECT_EQ(Read("asked"),
             "completion --list members --timeout 1 --node=h:1 --tls --password=$(false)\n");
+}
+
+TEST_F(CompletionTest, AsksForUsersSettingsAndProfiles) {
+  for (const auto& [words, asked] :
+       {std::pair("users delete a", "--list users"),
+        {"config reset timeout a", "--list settings"},
+        {"status --profile a", "--list profiles"},
+        {"--node redis : //u : p @ h : 1 drain a", "--node=redis://u:p@h:1"}}) {
+    EXPECT_EQ(Complete(words), "abcd|");
+    EXPECT_THAT(Read("asked"), testing::HasSubstr(asked));
+  }
 }
 
 TEST_F(CompletionTest, MembersAreListedByAddressHostNameAndId) {

@@ -23,15 +23,15 @@ _slotmesh_takes() {
   esac
 }
 
-# Sets `typed` to the words up to the cursor. Bash splits words at ":" and "="; this joins them.
+# Sets `typed` to the words up to the cursor. It joins what bash has split at ":", "=" and "@".
 _slotmesh_typed() {
   local i word joins="" n=0
   for ((i = 1; i <= COMP_CWORD; i++)); do
     word="${COMP_WORDS[i]}"
-    case "$word" in :|::|=) joins=yes ;; esac
+    case "$word" in :|::|=|@) joins=yes ;; esac
     if [ -n "$joins" ] && [ "$n" -gt 0 ]; then word="${typed[n-1]}$word"; else n=$((n + 1)); fi
     typed[n-1]="$word"
-    case "${COMP_WORDS[i]}" in :|::|=) ;; *) joins="" ;; esac
+    case "${COMP_WORDS[i]}" in :|::|=|@) ;; *) joins="" ;; esac
   done
 }
 
@@ -71,6 +71,7 @@ _slotmesh() {
   current="${typed[${#typed[@]}-1]}" last="${COMP_WORDS[COMP_CWORD]}"
   case "$last" in :|::|=) last="" ;; esac
   local split="${current%"$last"}"  # The shell replaces only what follows this part.
+  split="${split%@}"
   if [ -z "$option" ] && [[ "$current" == --*=* ]]; then
     option="${current%%=*}" before="${current%%=*}=" current="${current#*=}"
   fi
