@@ -21,6 +21,7 @@
 #include "absl/time/clock.h"
 #include "admin/cli/cli.h"
 #include "admin/cli/commands.h"
+#include "admin/session/quit_key.h"
 #include "node/cluster/driver/resolver.h"
 #include "node/persist/check_tools.h"
 #include "slots/base/check.h"
@@ -108,6 +109,7 @@ CliEnvironment MakeEnvironment() {
           .now = [] { return absl::Now(); },
           .sleep = [](absl::Duration duration) { absl::SleepFor(duration); },
           .interrupted = Interrupted(),
+          .quit_on_key = [key = std::make_shared<QuitKey>()] { key->Start(); },
           .random =
               [] {
                 uint64_t number = 0;

@@ -124,6 +124,7 @@ void ShowTop(const Invocation& cli, const TopArguments& args, MemberPorts& ports
 }
 
 int Top(const Invocation& cli, const TopArguments& args) {
+  if (args.live.count != 1) cli.environment.quit_on_key();
   MemberPorts ports(cli, MemberPorts::Choice::kAll);
   ports.LimitWait(absl::Seconds(2));  // A member that hangs must not freeze the display.
   for (int64_t look = 0;; cli.environment.sleep(args.live.interval)) {

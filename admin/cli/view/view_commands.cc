@@ -183,6 +183,7 @@ absl::Status WatchMember(const Invocation& cli, const LiveArguments& args, int64
 
 // Continues with the next member of --node when the watched one stops answering.
 int Watch(const Invocation& cli, const LiveArguments& args) {
+  if (args.count != 1) cli.environment.quit_on_key();
   for (int64_t seen = 0;;) {
     const int64_t seen_before = seen;
     const absl::Status status = WatchMember(cli, args, &seen);
@@ -210,6 +211,7 @@ struct LogsArguments {
 };
 
 int Logs(const Invocation& cli, const LogsArguments& args) {
+  if (args.follow) cli.environment.quit_on_key();
   const auto session =
       ConnectEvenIfBlocked(args.member, /*any_member=*/false, cli.connect, cli.environment);
   wire::LogsRequest request;
