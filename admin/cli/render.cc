@@ -60,14 +60,17 @@ std::string KeysSummary(const wire::ClusterStatus& status) {
                       uncounted == 1 ? " primary" : " primaries");
 }
 
-// A table of members. If there are replicas, three more columns describe them. These columns come
-// last, so that the others have the same positions in every cluster.
+// A table of members. If there are replicas, three more columns describe them. Another one has the
+// zones, if there are any. These columns come last, so that the others have the same positions in
+// every cluster.
 class MemberTable {
  public:
   MemberTable(const wire::ClusterStatus& status, std::vector<std::string> titles)
       : status_(status),
         has_replicas_(std::ranges::any_of(status.nodes(), IsReplica)),
-        table_(Extended(std::move(titles), {"PRIMARY", "LINK", ">LAG"})) {}
+        has_zones_(std::ranges::any_of(
+            status.nodes(), [](const wire::Node& node) { return !node.zone().empty(); })),
+        table_(Extended(std::move(titles), {"PRIMARY", "LINK", ">LAG"}, "ZONE~")) {}
 
   void Add(const wire::Node& node, std::vector<std::string> cells) {
     std::vector<std::string> more(3);
@@ -76,19 +79,22 @@ class MemberTable {
       more = {NodeName(status_, PrimaryIdOf(status_, node)), known ? node.link() : "-",
               known ? HumanBytes(node.lag_bytes()) : "-"};
     }
-    table_.Add(Extended(std::move(cells), more));
+    table_.Add(Extended(std::move(cells), more, node.zone().empty() ? "-" : node.zone()));
   }
   const Table& table() const { return table_; }
 
  private:
   std::vector<std::string> Extended(std::vector<std::string> cells,
-                                    const std::vector<std::string>& more) const {
+                                    const std::vector<std::string>& more,
+                                    const std::string& zone) const {
     if (has_replicas_) cells.insert(cells.end(), more.begin(), more.end());
+    if (has_zones_) cells.push_back(zone);
     return cells;
   }
 
   const wire::ClusterStatus& status_;
   const bool has_replicas_;
+  const bool has_zones_;
   Table table_;
 };
 
@@ -223,11 +229,11 @@ std::string StatusText(const wire::ClusterStatus& status, size_t width) {
   }
   absl::StrAppend(&text, "keys     ", KeysSummary(status), "\n", BackupLine(status, "backup   "),
                   FindingsSummary(status.findings()));
-  return absl::StrCat(
-      Wrapped(text, width), "\n",
-      table.table().Render(width, {"CLIENTS", "LAG", "OPS/S", "MEMORY", "KEYS", "LINK", "PRIMARY"}),
-      MovesText(status, width), status.findings().empty() ? "" : "\n",
-      FindingsText(status.findings(), width));
+  return absl::StrCat(Wrapped(text, width), "\n",
+                      table.table().Render(width, {"CLIENTS", "LAG", "OPS/S", "MEMORY", "KEYS",
+                                                   "LINK", "PRIMARY", "ZONE"}),
+                      MovesText(status, width), status.findings().empty() ? "" : "\n",
+                      FindingsText(status.findings(), width));
 }
 
 std::string NodesText(const wire::ClusterStatus& status, size_t width) {
@@ -247,7 +253,7 @@ std::string NodesText(const wire::ClusterStatus& status, size_t width) {
                       HasNumbers(*node) ? node->version() : "-", Shortened(node->slots())});
   }
   return table.table().Render(width, {"HTTP", "BUS", "EPOCH", "LAG", "HEARD", "LINK", "VERSION",
-                                      "VOTER", "PRIMARY"}) +
+                                      "VOTER", "PRIMARY", "ZONE"}) +
          "* answered\n" + Wrapped(RememberedNote(status), width);
 }
 

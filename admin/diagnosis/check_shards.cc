@@ -130,7 +130,11 @@ Finding BarredPrimary(const ClusterView& view, const ShardInfo& shard, Finding f
 std::optional<Finding> CheckPrimary(const ClusterView& view, const ShardInfo& shard) {
   Finding finding{.severity = Severity::kError, .state = State::kShardDown, .node = shard.primary};
   if (shard.primary.is_zero()) {
-    finding.cause = StrCat("shard ", shard.id.ToHex(), " has no primary");
+    const auto& nodes = view.map->data().nodes;
+    const auto member = std::ranges::find(nodes, shard.id, &slots::NodeInfo::shard);
+    finding.cause = member == nodes.end()
+                        ? StrCat("shard ", shard.id.ToHex(), " has no primary")
+                        : StrCat("the shard of ", AddressOf(*member), " has no primary");
     finding.advice = "Start one of its nodes again.";
     return finding;
   }

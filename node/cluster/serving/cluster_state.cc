@@ -7,6 +7,7 @@
 #include "node/cluster/serving/request_needs.h"
 #include "node/engine/command_context.h"
 #include "node/resp/errors.h"
+#include "slots/base/host_port.h"
 #include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 #include "slots/redirect.h"
@@ -14,6 +15,13 @@
 
 namespace slotmesh::node {
 namespace {
+
+// REQUIRES: the shard has a hash slot.
+std::string PrimaryInWords(const slots::SlotMap& map, const slots::ShardInfo& shard) {
+  const slots::NodeInfo* const node = map.FindNode(shard.primary);
+  if (node == nullptr) return StrCat("the primary of slot ", shard.slots.Ranges().front().first);
+  return StrCat("the primary ", JoinHostPort(node->ip, slots::ClientPort(*node, /*tls=*/false)));
+}
 
 // A shutdown that hands over has a pause of its own, which hides that of the failover.
 bool IsPausedForFailover(const Engine& engine) {
@@ -208,10 +216,10 @@ void ClusterState::FindDownReason() {
     for (const slots::ShardInfo& shard : map().data().shards) {
       if (shard.slots.HashSlots().empty()) continue;
       if (!IsUp(shard.primary)) {
-        down_reason_ = StrCat("the primary of shard ", shard.id.ToHex(), " is down");
+        down_reason_ = StrCat(PrimaryInWords(map(), shard), " is down");
       } else if (shard.primary_boot != picture_->decided->BootOf(shard.primary)) {
-        down_reason_ = StrCat("the primary of shard ", shard.id.ToHex(),
-                              " has restarted and does not serve its slots yet");
+        down_reason_ =
+            StrCat(PrimaryInWords(map(), shard), " has restarted and does not serve its slots yet");
       }
     }
   }
