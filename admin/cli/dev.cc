@@ -191,6 +191,37 @@ absl::Status FormIfNeeded(const std::vector<DevNode>& nodes, int replicas, bool 
   return session->client->Change(request, [](const wire::Progress&) {});
 }
 
+// The node's value of a directive, which --server-arg may have changed. Empty if it does not say.
+std::string DirectiveOf(const DevNode& node, const std::string& name) {
+  auto client = OpenClient(node.address(), node.login, kAskTimeout, /*tls=*/nullptr);
+  if (!client.ok()) return "";
+  return ConfigPairs(client->Ask({"CONFIG", "GET", name}).value_or(node::ReplyValue()))[name];
+}
+
+// Returns the URL of the first console that works, or "". Warns of each one that does not.
+std::string FindConsole(const std::vector<DevNode>& nodes, const CliEnvironment& environment) {
+  std::string url;
+  for (const DevNode& node : nodes) {
+    int port = 0;
+    if (!absl::SimpleAtoi(DirectiveOf(node, "http-port"), &port) || port == 0)
+      port = node.port + kHttpOffset;
+    const std::optional<pid_t> pid = FindDaemon(node.pid_path(), node.directory);
+    if (port < 0 || !pid) continue;
+    if (!ListensOn(*pid, port).value_or(true)) {
+      environment.err(absl::StrCat(
+          "slotmesh: warning: node ", node.port, " has no console on ", kHost, ":", port,
+          IsPortTaken(port)
+              ? ". Another socket has that port, and the node takes it once it is free"
+              : ". See " + node.log_path(),
+          ".\n"));
+    } else if (url.empty()) {
+      url = absl::StrCat(DirectiveOf(node, "tls-http") == "yes" ? "https://" : "http://", kHost,
+                         ":", port, "/");
+    }
+  }
+  return url;
+}
+
 void PrintNextSteps(const std::vector<DevNode>& nodes, const fs::path& directory,
                     const DevOptions& options, const CliEnvironment& environment) {
   const int port = nodes[0].port;
@@ -204,15 +235,23 @@ void PrintNextSteps(const std::vector<DevNode>& nodes, const fs::path& directory
           ? ""
           : absl::StrCat(" with ", options.replicas,
                          options.replicas == 1 ? " replica each" : " replicas each");
-  environment.out(absl::StrCat(
-      "A cluster of ", options.primaries, options.primaries == 1 ? " primary" : " primaries",
-      replicas, " is up on ports ", absl::StrJoin(addresses, ", "), ".\n\n  redis-cli -c -p ", port,
-      "\n  redis-cli -p ", nodes[0].single_port(),
-      "              the single port, for any client (each node's at its port + ",
-      kSinglePortOffset, ")\n  slotmesh status", node, "\n  http://", kHost, ":",
-      port + kHttpOffset, "/         console\n  http://", kHost, ":", port + kHttpOffset,
-      "/metrics  metrics (each node's at its port + ", kHttpOffset,
-      ")\n\nData and logs: ", directory.string(), "\nStop it: slotmesh dev down", dir, "\n"));
+  std::string text =
+      absl::StrCat("A cluster of ", options.primaries,
+                   options.primaries == 1 ? " primary" : " primaries", replicas, " is up on ports ",
+                   absl::StrJoin(addresses, ", "), ".\n\n  redis-cli -c -p ", port, "\n");
+  if (const std::string single = DirectiveOf(nodes[0], "single-port"); single != "0") {
+    absl::StrAppend(&text, "  redis-cli -p ",
+                    single.empty() ? absl::StrCat(nodes[0].single_port()) : single,
+                    "              the single port, for any client (each node's at its port + ",
+                    kSinglePortOffset, ")\n");
+  }
+  absl::StrAppend(&text, "  slotmesh status", node, "\n");
+  if (const std::string url = FindConsole(nodes, environment); !url.empty()) {
+    absl::StrAppend(&text, "  ", url, "         console\n  ", url,
+                    "metrics  metrics (each node's at its port + ", kHttpOffset, ")\n");
+  }
+  environment.out(absl::StrCat(text, "\nData and logs: ", directory.string(),
+                               "\nStop it: slotmesh dev down", dir, "\n"));
 }
 
 absl::Status StopNode(const DevNode& node, pid_t pid, const CliEnvironment& environment) {

@@ -13,8 +13,10 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <set>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 
@@ -117,6 +119,30 @@ bool IsPortTaken(int port) {
       bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof(address)) != 0 && errno == EADDRINUSE;
   close(fd);
   return taken;
+}
+
+// proc(5) describes the table of sockets.
+std::optional<bool> ListensOn(pid_t pid, int port) {
+  constexpr size_t kAddress = 1, kState = 3, kInode = 9;
+  constexpr char kListening[] = "0A";
+  const std::filesystem::path process = absl::StrCat("/proc/", pid);
+  std::error_code ignored;
+  std::set<std::string> open_files;
+  for (const auto& link : std::filesystem::directory_iterator(process / "fd", ignored))
+    open_files.insert(std::filesystem::read_symlink(link, ignored));
+  std::ifstream table(process / "net/tcp");
+  if (open_files.empty() || !table) return std::nullopt;
+  const auto address = [port](uint32_t host) {
+    return absl::StrFormat("%08X:%04X", htonl(host), port);
+  };
+  for (std::string line; std::getline(table, line);) {
+    const std::vector<std::string> row = absl::StrSplit(line, ' ', absl::SkipEmpty());
+    if (row.size() > kInode && row[kState] == kListening &&
+        (row[kAddress] == address(INADDR_LOOPBACK) || row[kAddress] == address(INADDR_ANY)) &&
+        open_files.contains(absl::StrCat("socket:[", row[kInode], "]")))
+      return true;
+  }
+  return false;
 }
 
 std::string Tail(const std::string& path, size_t lines) {

@@ -40,6 +40,9 @@ void Kill(pid_t pid);
 
 // True if another socket has this TCP port on 127.0.0.1.
 bool IsPortTaken(int port);
+// True if this very process accepts TCP connections on that port of 127.0.0.1. Absent if /proc does
+// not show its sockets.
+std::optional<bool> ListensOn(pid_t pid, int port);
 
 // The last lines of a file; "" if it cannot be read.
 std::string Tail(const std::string& path, size_t lines);
