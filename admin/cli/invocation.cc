@@ -7,6 +7,7 @@
 #include "admin/resp/cause.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
+#include "admin/session/node_url.h"
 #include "admin/store/store_failure.h"
 
 namespace slotmesh::admin {
@@ -64,7 +65,7 @@ CliEnvironment Invocation::ForText() const {
 }
 
 int Invocation::Fail(const absl::Status& status) const {
-  const std::string text(status.message());
+  const std::string text = WithoutUrlLogins(std::string(status.message()));
   std::string advice = AdviceOf(status);
   int code = ExitCodeOf(status);
   const Cause cause = CauseOf(status);

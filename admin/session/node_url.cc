@@ -8,7 +8,9 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "admin/session/advice.h"
 #include "admin/session/connect.h"
 #include "admin/view/member_name.h"
@@ -103,6 +105,19 @@ absl::StatusOr<UrlAccess> ReplaceUrls(const std::vector<std::string*>& names) {
     *list = absl::StrJoin(nodes, ",");
   }
   return *std::move(merged);
+}
+
+std::string WithoutUrlLogins(const std::string& message) {
+  std::vector<std::string> words = absl::StrSplit(message, ' ');
+  for (std::string& word : words) {
+    const size_t mark = word.find(kUrlMark);
+    const size_t at = word.rfind('@');
+    if (at == word.npos || at < mark) continue;
+    const std::string scheme = absl::AsciiStrToLower(word.substr(0, mark));
+    if (absl::StrContains(scheme, "redis") || absl::StrContains(scheme, "valkey"))
+      word.replace(mark, at - mark, "://...");
+  }
+  return absl::StrJoin(words, " ");
 }
 
 }  // namespace slotmesh::admin

@@ -24,6 +24,10 @@ struct UrlAccess {
 // quotes no part of the input, because any part of a malformed URL may belong to the password.
 absl::StatusOr<UrlAccess> ReplaceUrls(const std::vector<std::string*>& names);
 
+// Replaces the login of each such URL by "...". A message may quote a URL that was given in the
+// wrong place.
+std::string WithoutUrlLogins(const std::string& message);
+
 }  // namespace slotmesh::admin
 
 #endif  // SLOTMESH_ADMIN_SESSION_NODE_URL_H_

@@ -34,6 +34,11 @@ TEST(NodeUrlTest, RefusesWithoutQuoting) {
   }
 }
 
+TEST(NodeUrlTest, AMessageLosesOnlyTheLogins) {
+  EXPECT_EQ(WithoutUrlLogins("'Rediss://u:p@ss@h:1' redis://h  +@all s3://b/a@b"),
+            "'Rediss://...@h:1' redis://h  +@all s3://b/a@b");
+}
+
 TEST(NodeUrlTest, ARandomPasswordSurvivesEncodingAndNeverBecomesAnAddress) {
   const std::string alphabet("a1f%@:/?#[], \xff\0", 15);
   std::mt19937 random(1);

@@ -96,7 +96,7 @@ TEST_F(ArgumentParserTest, ErrorsSayWhatIsWrongAndWhatIsClose) {
            {"top --force", "--force needs --count"},
            {"top --force --count 1 --by cpu", "--force excludes --by"},
            {"backup verify", "FILE is required"},
-           {"top redis://u:p@ss@h\x1b", "unexpected argument 'redis://...@h\\x1b'"},
+           {"top h\x1b", "unexpected argument 'h\\x1b'"},
        }) {
     EXPECT_THAT(ErrorOf(line), StartsWith(error));
   }

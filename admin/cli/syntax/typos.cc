@@ -60,11 +60,7 @@ std::string Alternatives(const std::vector<std::string>& words) {
   return absl::StrCat(absl::StrJoin(words.begin(), words.end() - 1, ", "), " or ", words.back());
 }
 
-std::string QuotedArgument(std::string typed) {
-  const size_t scheme_end = typed.find("://");
-  const size_t login_end = typed.rfind('@');
-  if (login_end != typed.npos && scheme_end < login_end)
-    typed.replace(scheme_end, login_end - scheme_end, "://...");
+std::string QuotedArgument(const std::string& typed) {
   return absl::StrCat("'", PrintableText(typed), "'");
 }
 

@@ -14,8 +14,8 @@ std::string DidYouMean(const std::string& typed, const std::vector<std::string>&
 // Returns "a", "a or b", or "a, b or c".
 std::string Alternatives(const std::vector<std::string>& words);
 
-// Returns `typed` in quotes for a message, without control characters and without a URL's login.
-std::string QuotedArgument(std::string typed);
+// Returns `typed` in quotes for a message, without control characters.
+std::string QuotedArgument(const std::string& typed);
 
 }  // namespace slotmesh::admin
 
