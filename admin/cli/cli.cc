@@ -41,6 +41,8 @@ int RunCli(const std::vector<std::string>& arguments, const CliEnvironment& envi
   cli.json = global.output == "json";
   const Subcommand& command = *parsed.path.back();
   if (command.offline) return command.action(cli);
+  // In every subcommand, --follow prints until the user ends it.
+  if (parsed.given.contains("--follow")) environment.quit_on_key();
   global.connect.node_given = parsed.given.contains("--node");
   global.connect.timeout_seconds = absl::ToDoubleSeconds(global.timeout);
   const absl::Status completed =

@@ -141,7 +141,7 @@ class DailyUseTest(CliTest):
             [self.settings.cli_binary, *line.split()], env={**os.environ, **self.variables},
             preexec_fn=attach))
         self.addCleanup(tool.kill)
-        wait_until(lambda: not termios.tcgetattr(terminal)[_LOCAL_MODES] & termios.ICANON, 30,
+        wait_until(lambda: not termios.tcgetattr(terminal)[_LOCAL_MODES] & termios.ICANON, 5,
                    f"{line} reads single keys")
         yield tool, keyboard
         wait_until(ended, 30, f"{line} ends")

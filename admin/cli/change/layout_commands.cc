@@ -278,7 +278,7 @@ Subcommand RebalanceCommand() {
                    .choices = {"slots", "memory", "cpu"}},
                   {.name = "--weight",
                    .value = &args->weights,
-                   .help = "NODE=WEIGHT; 1 where none is given, 0 empties a node",
+                   .help = "A node's share, which is 1 by default. 0 empties it",
                    .value_name = "MEMBER=WEIGHT",
                    .comma_separated = true,
                    .completes = Completes::kMember},

@@ -211,7 +211,6 @@ struct LogsArguments {
 };
 
 int Logs(const Invocation& cli, const LogsArguments& args) {
-  if (args.follow) cli.environment.quit_on_key();
   const auto session =
       ConnectEvenIfBlocked(args.member, /*any_member=*/false, cli.connect, cli.environment);
   wire::LogsRequest request;
