@@ -11,6 +11,7 @@
 #include <optional>
 #include <sstream>
 
+#include "absl/strings/cord.h"
 #include "absl/strings/str_join.h"
 #include "node/config/arguments.h"
 #include "node/resp/glob.h"
@@ -47,11 +48,15 @@ absl::Status SetWords(const Directive& directive, absl::Span<const std::string> 
 
 absl::Status Reason(std::string_view reason) { return absl::InvalidArgumentError(ToAbsl(reason)); }
 
-constexpr std::string_view kBeforeReason = " - ";
+constexpr char kReasonPayload[] = "slotmesh/reason";  // The message ends with it.
+constexpr char kFatalPayload[] = "slotmesh/fatal";
 
 absl::Status SetFailed(std::string_view name, std::string_view reason) {
   const std::string text = StrCat("CONFIG SET failed (possibly related to argument '", name, "')");
-  return Reason(reason.empty() ? text : StrCat(text, kBeforeReason, reason));
+  if (reason.empty()) return Reason(text);
+  absl::Status status = Reason(StrCat(text, " - ", reason));
+  status.SetPayload(kReasonPayload, absl::Cord(ToAbsl(reason)));
+  return status;
 }
 
 // Clients mostly ask for one name without wildcards, which needs no pass over all directives.
@@ -76,8 +81,10 @@ ConfigStore::ConfigStore(std::string version, std::function<std::string()> read_
 }
 
 absl::Status ConfigStore::Fatal(std::string_view details) const {
-  return absl::InvalidArgumentError(
-      StrCat("*** FATAL CONFIG FILE ERROR (slotmesh ", version_, ") ***\n", details));
+  absl::Status status =
+      Reason(StrCat("*** FATAL CONFIG FILE ERROR (slotmesh ", version_, ") ***\n", details));
+  status.SetPayload(kFatalPayload, {});
+  return status;
 }
 
 absl::Status ConfigStore::CheckUnclaimed() const {
@@ -153,7 +160,7 @@ absl::Status ConfigStore::LoadLines(std::string_view text, std::string_view sour
                                     ? LoadLine(*words, source, depth)
                                     : Reason("Unbalanced quotes in configuration line");
     if (status.ok()) continue;
-    if (absl::StartsWith(status.message(), "***")) return status;  // An included file's.
+    if (status.GetPayload(kFatalPayload).has_value()) return status;  // An included file's.
     const Directive* directive = words.has_value() ? FindDirective((*words)[0]) : nullptr;
     const bool secret = directive != nullptr && directive->Has(kSensitive);
     const std::string_view hint = InvisibleCharacterIn(line);
@@ -395,8 +402,8 @@ absl::Status ConfigStore::SetValues(absl::Span<const std::string_view> names_and
 
 std::string_view ConfigStore::ReasonIn(const absl::Status& error) {
   const std::string_view text = ToStd(error.message());
-  const size_t at = text.find(kBeforeReason);
-  return at == std::string_view::npos ? text : text.substr(at + kBeforeReason.size());
+  const auto reason = error.GetPayload(kReasonPayload);
+  return reason.has_value() ? text.substr(text.size() - reason->size()) : text;
 }
 
 void ConfigStore::Assign(std::string_view name, std::initializer_list<std::string_view> words) {

@@ -232,6 +232,7 @@ absl::Status SecretAgreement::OnMember(const slots::NodeId& node, const Own& own
   const absl::StatusOr<SecretAnswer> said =
       answer.ok() ? DecodeSecretAnswer(*answer) : answer.status();
   member.too_old = absl::IsUnimplemented(said.status());
+  // This text is part of the protocol: released nodes send another refusal with the same code.
   member.cannot_confirm =
       member.too_old || IsSilence(said.status()) || said.status().message() == kSecretIsConfigured;
   member.differs = said.ok() && !said->kept;
