@@ -2,27 +2,16 @@
 
 #include <map>
 #include <string>
-#include <utility>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
+#include "admin/view/info_fields.h"
 
 namespace slotmesh::admin {
 namespace {
 
 // A chain of replicas is followed so far up.
 constexpr int kChainMax = 4;
-
-// "name:value" of INFO.
-std::string FieldOf(const std::string& info, absl::string_view name) {
-  for (const absl::string_view line : absl::StrSplit(info, "\r\n")) {
-    const std::pair<absl::string_view, absl::string_view> field =
-        absl::StrSplit(line, absl::MaxSplits(':', 1));
-    if (field.first == name) return std::string(field.second);
-  }
-  return "";
-}
 
 struct Identity {
   HostPort asked;
@@ -43,13 +32,14 @@ void Add(const HostPort& asked, const OpenConnection& open, int chain, Identitie
     const absl::StatusOr<node::ReplyValue> about = client->Ask({"INFO", "server"});
     const absl::StatusOr<node::ReplyValue> replication = client->Ask({"INFO", "replication"});
     if (!about.ok() || !replication.ok()) return;
-    const bool copies = FieldOf(replication->text, "role") == "slave";
-    const std::string process = FieldOf(about->text, "run_id");
-    const std::string history = FieldOf(replication->text, "master_replid");
+    const InfoFields fields = ParseInfoFields(replication->text);
+    const bool copies = InfoField(fields, "role") == "slave";
+    const std::string process = InfoField(ParseInfoFields(about->text), "run_id");
+    const std::string history = InfoField(fields, "master_replid");
     if (!process.empty()) ids->processes.emplace(process, Identity{asked, copies});
     if (!history.empty()) ids->histories.emplace(history, Identity{asked, copies});
-    const auto primary = ParseHostPort(absl::StrCat(FieldOf(replication->text, "master_host"), ":",
-                                                    FieldOf(replication->text, "master_port")));
+    const auto primary = ParseHostPort(
+        absl::StrCat(InfoField(fields, "master_host"), ":", InfoField(fields, "master_port")));
     if (!copies || !primary.ok()) return;
     server = *primary;
   }

@@ -3,43 +3,15 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/match.h"
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
-#include "absl/strings/strip.h"
+#include "admin/view/info_fields.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {
 
 constexpr absl::Duration kInspectEvery = absl::Milliseconds(100);
-
-// Of "db0:keys=5,expires=0,...", for each database.
-uint64_t SumOfKeys(const std::string& keyspace) {
-  uint64_t sum = 0;
-  for (const absl::string_view line : absl::StrSplit(keyspace, "\r\n")) {
-    const size_t at = line.find(":keys=");
-    if (!absl::StartsWith(line, "db") || at == absl::string_view::npos) continue;
-    uint64_t keys = 0;
-    const absl::string_view rest = line.substr(at + 6);
-    if (absl::SimpleAtoi(rest.substr(0, rest.find(',')), &keys)) sum += keys;
-  }
-  return sum;
-}
-
-// INFO keyspace leaves out whole databases, so CLUSTER INFO counts their keys. 0 if it does not.
-uint64_t WholeDatabaseKeys(const std::string& cluster_info) {
-  uint64_t keys = 0;
-  for (absl::string_view line : absl::StrSplit(cluster_info, "\r\n")) {
-    if (absl::ConsumePrefix(&line, "cluster_my_whole_database_keys:") &&
-        absl::SimpleAtoi(line, &keys)) {
-      return keys;
-    }
-  }
-  return 0;
-}
 
 // Else a member with keys may be a replica, and what is there was joined before.
 bool IsAlone(const Newcomer& node) { return node.members.size() <= 1; }
@@ -75,10 +47,12 @@ absl::StatusOr<Newcomer> InspectNewcomer(const HostPort& address, const OpenConn
   for (const ListedNode& node : *nodes) newcomer.members.push_back(node.id);
   const auto keyspace = client->Ask({"INFO", "keyspace"});
   if (!keyspace.ok()) return keyspace.status();
-  if (!keyspace->is_error()) newcomer.keys = SumOfKeys(keyspace->text);
+  if (!keyspace->is_error()) newcomer.keys = InfoKeys(ParseInfoFields(keyspace->text));
   const auto cluster_info = client->Ask({"CLUSTER", "INFO"});
   if (!cluster_info.ok()) return cluster_info.status();
-  newcomer.whole_database_keys = WholeDatabaseKeys(cluster_info->text);
+  // INFO keyspace leaves out whole databases.
+  newcomer.whole_database_keys =
+      InfoNumber(ParseInfoFields(cluster_info->text), "cluster_my_whole_database_keys");
   return newcomer;
 }
 
