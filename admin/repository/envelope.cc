@@ -78,7 +78,7 @@ std::string EncryptionKey::ForObject(std::string_view salt) const {
   return HmacSha256(secret_, salt);
 }
 
-std::string Envelope::Seal(std::string_view name, std::string_view content,
+std::string Envelope::Wrap(std::string_view name, std::string_view content,
                            Compression compression) const {
   const std::optional<std::string> frame =
       compression == Compression::kZstd ? Compress(content) : std::nullopt;
@@ -125,10 +125,10 @@ absl::StatusOr<std::string> Envelope::Open(std::string_view name, std::string ob
   if (absl::Status fits = CheckKey(bytes, key); !fits.ok()) return fits;
   const size_t size = bytes.size() - head - tail;
   const std::string associated = Associated(bytes.substr(0, head), name);
-  const std::string_view seal = bytes.substr(head + size);
+  const std::string_view trailer = bytes.substr(head + size);
   const bool intact = key.has_value() ? Decrypt(key->ForObject(bytes.substr(kSaltAt, kSaltBytes)),
-                                                associated, seal, object.data() + head, size)
-                                      : Sha256({associated, bytes.substr(head, size)}) == seal;
+                                                associated, trailer, object.data() + head, size)
+                                      : Sha256({associated, bytes.substr(head, size)}) == trailer;
   if (!intact)
     return absl::DataLossError("is damaged, truncated or renamed: its checksum is wrong");
   if (compressed) {

@@ -39,7 +39,7 @@ class EncryptionKey {
 enum class Compression : uint8_t { kNone, kZstd };
 
 struct Envelope {
-  std::string Seal(std::string_view name, std::string_view content,
+  std::string Wrap(std::string_view name, std::string_view content,
                    Compression compression = Compression::kNone) const;
   // DATA_LOSS, or FAILED_PRECONDITION for a wrong key or a later format. An error's message
   // continues a sentence that begins with the object's name.

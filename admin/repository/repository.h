@@ -46,7 +46,7 @@ class Repository {
 
   absl::Status Put(const std::string& name, std::string_view content,
                    Compression compression = Compression::kNone) {
-    return store_->Put(name, envelope_.Seal(name, content, compression));
+    return store_->Put(name, envelope_.Wrap(name, content, compression));
   }
   // Fails if another repository has replaced this one, as when a share is mounted again. The
   // objects that were written since then are unreadable.

@@ -36,7 +36,7 @@ void CheckParsers(std::string_view text) {
   for (const SegmentContent& content : SplitIntoSegments(text, 0))
     CHECK(content.segment.end <= text.size());
   CHECK(!Envelope{std::string(Envelope::RepositoryOf(text))}
-             .Open("never sealed", std::string(text))
+             .Open("never wrapped", std::string(text))
              .ok());
   ParseMoment(text, absl::UnixEpoch()).IgnoreError();
 }

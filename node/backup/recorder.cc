@@ -144,13 +144,13 @@ void Recorder::Step() {
 // --- Outputs. ---
 
 void Recorder::Perform(const RecordingOutput& out) {
-  using Seal = RecordingOutput::Seal;
+  using SegmentEnd = RecordingOutput::SegmentEnd;
   for (const std::string& text : out.warnings) env_.log.Warning(StrCat("Backup: ", text, "."));
   for (const std::string& text : out.notices) env_.log.Notice(StrCat("Backup: ", text, "."));
   if (out.clears_spool_error) spool_.ClearError();
   if (out.ends_chain) {
     SpoolStream();
-    spool_.Seal(/*due=*/true);
+    spool_.EndSegment(/*due=*/true);
     spooled_.reset();
   }
   if (out.begins_chain) spooled_ = backlog().end();
@@ -162,7 +162,8 @@ void Recorder::Perform(const RecordingOutput& out) {
     machine_.OnMarkAppended(engine_.journal.offset());
   }
   SpoolStream();
-  if (out.seal != Seal::kNo) spool_.Seal(/*due=*/out.seal == Seal::kUpload);
+  if (out.segment_end != SegmentEnd::kNo)
+    spool_.EndSegment(/*due=*/out.segment_end == SegmentEnd::kUpload);
   if (out.drops_spool_up_to.has_value()) spool_.DropUpTo(*out.drops_spool_up_to);
   if (out.audit.has_value()) housekeeper_.Audit(*out.audit);
   if (out.survey.has_value()) surveyor_.Survey(*out.survey);

@@ -79,12 +79,12 @@ void RecordingMachine::Lead(const RecordingTick& tick, backup::ShardState state,
   if (state != *state_) {
     if (state.shards != state_->shards) audits_.OnNewOwners(now.wall_ms);
     // A drained node may be switched off at any moment.
-    seal_demanded_ |= state.slots.empty() && !state_->slots.empty();
+    end_demanded_ |= state.slots.empty() && !state_->slots.empty();
     state.sequence = sequence;
     state_ = std::move(state);
     return PutMark(now, /*announces_state=*/true, out);
   }
-  const bool due = seal_demanded_ || now.attachments != marked_.attachments ||
+  const bool due = end_demanded_ || now.attachments != marked_.attachments ||
                    now.monotonic_ms - marked_.monotonic_ms >=
                        std::min(kIdleMarkMillis, settings_.upload_interval_ms);
   if (now.data_offset > mark_end_ || (due && tick.surely_primary))
@@ -141,7 +141,7 @@ void RecordingMachine::BeginRun(const StreamPoint& now, backup::ShardState state
   state_ = std::move(state);
   mark_.run = run;
   mark_.ms = run.start_ms;
-  seal_demanded_ = true;
+  end_demanded_ = true;
   EmitMark(now, /*announces_state=*/true, out);
 }
 
@@ -154,20 +154,21 @@ void RecordingMachine::PutMark(const StreamPoint& now, bool announces_state, Out
 
 void RecordingMachine::EmitMark(const StreamPoint& now, bool announces_state, Output* out) {
   // A new replica spools from this mark on, so only this node has the bytes before it.
-  const bool seals = seal_demanded_ || now.attachments != marked_.attachments || IsSealDue(now);
+  const bool ends_segment =
+      end_demanded_ || now.attachments != marked_.attachments || IsSegmentDue(now);
   backup::Mark mark = mark_;
-  mark.repeats = !announces_state && seals;
-  if (state_.has_value() && (announces_state || seals)) mark.state = backup::ToJson(*state_);
+  mark.repeats = !announces_state && ends_segment;
+  if (state_.has_value() && (announces_state || ends_segment)) mark.state = backup::ToJson(*state_);
   out->mark = mark.Text();
   marked_ = now;
-  if (seals) Seal(now, out);
+  if (ends_segment) EndSegment(now, out);
 }
 
 RecordingOutput RecordingMachine::OnSnapshotBegun(const StreamPoint& now, backup::Base* base) {
   Output out;
   // A base right behind a run's first mark makes the run restorable from its start.
   if (leads() && (now.offset != mark_end_ || mark_.ms != mark_.run.start_ms)) {
-    seal_demanded_ = true;
+    end_demanded_ = true;
     PutMark(now, /*announces_state=*/true, &out);
   }
   bases_.OnCut(mark_.ms);
@@ -187,7 +188,7 @@ RecordingOutput RecordingMachine::OnPrimaryMark(const StreamPoint& now, backup::
   if (std::exchange(mode_, Mode::kFollowing) != Mode::kFollowing) BeginChain(now, &out);
   if (!mark.state.empty())
     state_ = backup::FromJson<backup::ShardState>(std::exchange(mark.state, ""));
-  if (IsSealDue(now)) Seal(now, &out);
+  if (IsSegmentDue(now)) EndSegment(now, &out);
   if (mark.stored > mark_.stored) out.drops_spool_up_to = mark.stored;
   mark_ = std::move(mark);
   mark_end_ = now.offset;
@@ -203,7 +204,7 @@ RecordingOutput RecordingMachine::OnBreak() {
 void RecordingMachine::BeginChain(const StreamPoint& now, Output* out) {
   out->begins_chain = true;
   past_ = {};
-  sealed_ = now;
+  segment_start_ = now;
   mark_.stored = 0;
 }
 
@@ -217,20 +218,20 @@ void RecordingMachine::EndChain(Mode next, Output* out) {
 }
 
 // A young run uploads more often, so that all shards soon have a moment in common.
-int64_t RecordingMachine::SealPeriod() const {
+int64_t RecordingMachine::SegmentPeriod() const {
   return std::min(settings_.upload_interval_ms,
                   std::max(kIdleMarkMillis, mark_.ms - mark_.run.start_ms) / 2);
 }
 
-bool RecordingMachine::IsSealDue(const StreamPoint& now) const {
-  return now.offset - sealed_.offset >= kSegmentBytes ||
-         now.monotonic_ms - sealed_.monotonic_ms >= SealPeriod();
+bool RecordingMachine::IsSegmentDue(const StreamPoint& now) const {
+  return now.offset - segment_start_.offset >= kSegmentBytes ||
+         now.monotonic_ms - segment_start_.monotonic_ms >= SegmentPeriod();
 }
 
-void RecordingMachine::Seal(const StreamPoint& now, Output* out) {
-  out->seal = leads() ? Output::Seal::kUpload : Output::Seal::kKeep;
-  sealed_ = now;
-  seal_demanded_ = false;
+void RecordingMachine::EndSegment(const StreamPoint& now, Output* out) {
+  out->segment_end = leads() ? Output::SegmentEnd::kUpload : Output::SegmentEnd::kKeep;
+  segment_start_ = now;
+  end_demanded_ = false;
 }
 
 // The spool keeps what it has, so the gap begins as late as possible.
@@ -259,7 +260,7 @@ void RecordingMachine::WatchSpool(const RecordingTick& tick, Output* out) {
 RecordingOutput RecordingMachine::Close(const StreamPoint& now, bool with_last_mark) {
   Output out;
   if (leads() && with_last_mark) PutMark(now, /*announces_state=*/false, &out);
-  Seal(now, &out);
+  EndSegment(now, &out);
   mode_ = Mode::kClosed;
   return out;
 }
@@ -275,7 +276,7 @@ void RecordingMachine::TakeResults(const RecordingTick& tick, Output* out) {
   if (tick.stored_base.has_value() && !bases_.pending()) {
     if (mark_.base_ms == 0) audits_.AwaitLogOf(*tick.stored_base);
     mark_.base_ms = tick.stored_base->ms;
-    seal_demanded_ = true;  // The audit of the base follows the next upload.
+    end_demanded_ = true;  // The audit of the base follows the next upload.
   }
   for (const backup::Segment& segment : tick.uploaded) {
     if (segment.run != mark_.run) continue;
@@ -337,7 +338,7 @@ void RecordingMachine::PlanWork(const RecordingTick& tick, const backup::ShardSt
   // The first base of a chain does not wait for one of an earlier chain.
   out->takes_base = bases_.TakeDemand(now_ms, tick.base_runs && !out->begins_chain);
   if (!leads() || mark_.base_ms == 0) return;
-  out->audit = audits_.TakeRequest(state.shard, now_ms, SealPeriod() / 2);
+  out->audit = audits_.TakeRequest(state.shard, now_ms, SegmentPeriod() / 2);
   if (out->audit.has_value() && audits_.TakeSurvey()) out->survey = out->audit;
   if (out->survey.has_value() && state.clustered && IsLead(state))
     out->survey->owners = state.shards;
@@ -362,7 +363,7 @@ void RecordingMachine::DemandBase() {
 
 void RecordingMachine::DemandAudit() {
   audits_.DemandFullAudit();
-  seal_demanded_ = true;
+  end_demanded_ = true;
 }
 
 bool RecordingMachine::keeps_cluster_record() const {

@@ -90,9 +90,9 @@ class RecordingMachine {
 
   void BeginChain(const StreamPoint& now, Output* out);
   void EndChain(Mode next, Output* out);
-  int64_t SealPeriod() const;
-  bool IsSealDue(const StreamPoint& now) const;
-  void Seal(const StreamPoint& now, Output* out);
+  int64_t SegmentPeriod() const;
+  bool IsSegmentDue(const StreamPoint& now) const;
+  void EndSegment(const StreamPoint& now, Output* out);
   void WatchSpool(const RecordingTick& tick, Output* out);
 
   void TakeResults(const RecordingTick& tick, Output* out);
@@ -112,8 +112,8 @@ class RecordingMachine {
   uint64_t mark_end_ = 0;
   std::optional<backup::ShardState> state_;
   StreamPoint marked_;  // When this node last put a mark.
-  StreamPoint sealed_;
-  bool seal_demanded_ = false;
+  StreamPoint segment_start_;
+  bool end_demanded_ = false;
 
   BaseSchedule bases_;
   AuditWatch audits_;

@@ -115,16 +115,16 @@ TEST_F(RecordingMachineTest, ASuspendedLeadStillSetsUpAnEmptiedRepository) {
 }
 
 TEST_F(RecordingMachineTest, ANewReplicaCausesAnUpload) {
-  EXPECT_EQ(Step().seal, RecordingOutput::Seal::kNo);
+  EXPECT_EQ(Step().segment_end, RecordingOutput::SegmentEnd::kNo);
   ++tick_.now.attachments;
-  EXPECT_EQ(Step().seal, RecordingOutput::Seal::kUpload);
+  EXPECT_EQ(Step().segment_end, RecordingOutput::SegmentEnd::kUpload);
 }
 
 TEST_F(RecordingMachineTest, TheLossOfTheLastSlotCausesAnUpload) {
   tick_.state = {.shard = backup::kStandaloneShard, .slots = slots::SlotSet::Of(0, 0)};
-  EXPECT_EQ(Step().seal, RecordingOutput::Seal::kNo);
+  EXPECT_EQ(Step().segment_end, RecordingOutput::SegmentEnd::kNo);
   tick_.state = {.shard = backup::kStandaloneShard};
-  EXPECT_EQ(Step().seal, RecordingOutput::Seal::kUpload);
+  EXPECT_EQ(Step().segment_end, RecordingOutput::SegmentEnd::kUpload);
 }
 
 TEST_F(RecordingMachineTest, ARemovedShardIsAStrangerOnlyIfItRecordsOn) {

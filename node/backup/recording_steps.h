@@ -68,7 +68,7 @@ struct RecordingTick {
 // A driver performs these in the order of the fields. A *chain* is a part of the stream that the
 // node spools without a break.
 struct RecordingOutput {
-  enum class Seal : uint8_t { kNo, kKeep, kUpload };
+  enum class SegmentEnd : uint8_t { kNo, kKeep, kUpload };
 
   std::vector<std::string> warnings;  // For the log.
   std::vector<std::string> notices;
@@ -76,8 +76,9 @@ struct RecordingOutput {
   // Makes all files of the spool due, because no other node may have them.
   bool ends_chain = false;
   bool begins_chain = false;
-  std::string mark;       // If not empty, append it to the stream and call OnMarkAppended().
-  Seal seal = Seal::kNo;  // Ends the spool's open file. With kUpload, all files become due.
+  std::string mark;  // If not empty, append it to the stream and call OnMarkAppended().
+  // Ends the spool's open file. With kUpload, all files become due.
+  SegmentEnd segment_end = SegmentEnd::kNo;
   std::optional<uint64_t> drops_spool_up_to;
   // Repeat each of these three until it succeeds, or another one replaces it.
   std::optional<backup::AuditRequest> audit;

@@ -75,17 +75,17 @@ void Spool::Append(uint64_t offset, std::vector<Backlog::Piece> pieces) {
   });
 }
 
-void Spool::Seal(bool due) {
+void Spool::EndSegment(bool due) {
   writer_.Post([this] { CloseFile(); });
   if (!due) return;
   {
     const std::lock_guard lock(mutex_);
-    ++queued_due_seals_;
+    ++queued_due_ends_;
   }
   writer_.Post([this] {
     std::unique_lock lock(mutex_);
     for (auto file = files_.rbegin(); file != files_.rend() && !file->due; ++file) file->due = true;
-    --queued_due_seals_;
+    --queued_due_ends_;
     lock.unlock();
     on_due_();
   });
@@ -104,7 +104,7 @@ SpoolUsage Spool::usage() const {
   const std::lock_guard lock(mutex_);
   return {.bytes = disk_bytes_ + queued_.bytes(),
           .queued_bytes = queued_.bytes(),
-          .has_due = queued_due_seals_ > 0 || (!files_.empty() && files_.front().due),
+          .has_due = queued_due_ends_ > 0 || (!files_.empty() && files_.front().due),
           .error = error_};
 }
 

@@ -47,7 +47,7 @@ class Spool {
   // REQUIRES: the pieces are whole commands, and continue the open file if there is one.
   void Append(uint64_t offset, std::vector<Backlog::Piece> pieces);
   // Ends the open file. With `due`, all files become due.
-  void Seal(bool due);
+  void EndSegment(bool due);
   // Removes the files that are not due, and that end at or before `offset`.
   void DropUpTo(uint64_t offset);
   void ClearError();
@@ -74,9 +74,9 @@ class Spool {
 
   mutable std::mutex mutex_;  // Guards the members below.
   BufferCharge queued_;       // The pieces of the calls.
-  std::deque<File> files_;    // Sealed. The due ones come first.
+  std::deque<File> files_;    // Ended. The due ones come first.
   uint64_t disk_bytes_ = 0;
-  size_t queued_due_seals_ = 0;
+  size_t queued_due_ends_ = 0;
   std::string error_;
   SerialWorker writer_{std::chrono::minutes(1)};
 };

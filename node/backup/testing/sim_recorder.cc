@@ -42,7 +42,7 @@ SimRecorder::SimRecorder(Site& site, Disk disk, int64_t clock_ahead_ms)
       clock_ahead_ms_(clock_ahead_ms),
       marks_ahead_ms_(clock_ahead_ms),
       machine_(Now(), disk_.past) {
-  Seal(/*due=*/true);
+  EndSegment(/*due=*/true);
 }
 
 StreamPoint SimRecorder::Now() const {
@@ -71,7 +71,7 @@ void SimRecorder::SetRecording(bool records) {
 
 void SimRecorder::Append(const std::string& command) {
   ApplyCommands(command, &disk_.data);
-  if (has_chain_ && (disk_.spool.empty() || disk_.spool.back().sealed))
+  if (has_chain_ && (disk_.spool.empty() || disk_.spool.back().ended))
     disk_.spool.push_back({stream_.offset});
   if (has_chain_) disk_.spool.back().bytes += command;
   stream_.offset += command.size();
@@ -131,17 +131,17 @@ void SimRecorder::Tick(const std::optional<backup::ShardState>& state, BaseTaker
 }
 
 void SimRecorder::Perform(const RecordingOutput& out) {
-  using Sealing = RecordingOutput::Seal;
-  if (out.ends_chain) Seal(/*due=*/true);
+  using SegmentEnd = RecordingOutput::SegmentEnd;
+  if (out.ends_chain) EndSegment(/*due=*/true);
   if (out.ends_chain || out.begins_chain) has_chain_ = disk_.past.intact = out.begins_chain;
   if (const std::optional<backup::Mark> mark = backup::Mark::Parse(out.mark)) {
     Append(CommandText({"PING", out.mark}));
     machine_.OnMarkAppended(stream_.offset);
     NoteMark(*mark);
   }
-  if (out.seal != Sealing::kNo) Seal(out.seal == Sealing::kUpload);
+  if (out.segment_end != SegmentEnd::kNo) EndSegment(out.segment_end == SegmentEnd::kUpload);
   std::erase_if(disk_.spool, [&out](const SpoolFile& file) {
-    return file.sealed && !file.due && file.begin + file.bytes.size() <= out.drops_spool_up_to;
+    return file.ended && !file.due && file.begin + file.bytes.size() <= out.drops_spool_up_to;
   });
   if (out.audit.has_value()) audit_ = out.audit;
   if (out.survey.has_value() && !site_.old.trusts_uploads) survey_ = out.survey;
@@ -150,9 +150,9 @@ void SimRecorder::Perform(const RecordingOutput& out) {
   snapshot_waits_ |= out.takes_base;
 }
 
-void SimRecorder::Seal(bool due) {
+void SimRecorder::EndSegment(bool due) {
   for (SpoolFile& file : disk_.spool) {
-    file.sealed = true;
+    file.ended = true;
     file.due |= due;
   }
 }

@@ -57,7 +57,7 @@ class SimRecorder {
   struct SpoolFile {
     uint64_t begin = 0;
     std::string bytes = {};
-    bool sealed = false;
+    bool ended = false;
     bool due = false;
   };
   // All that outlasts the process.
@@ -93,7 +93,7 @@ class SimRecorder {
   void Append(const std::string& command);
   void NoteMark(const backup::Mark& mark);
   void Perform(const RecordingOutput& out);
-  void Seal(bool due);
+  void EndSegment(bool due);
   void BeginSnapshot();
   // The work of the threads. Each job may have to wait for a later tick.
   absl::Status Work();
