@@ -54,9 +54,10 @@ std::vector<SegmentContent> SplitIntoSegments(std::string_view bytes, uint64_t o
     last.segment.end = offset + commands.position();
     last.segment.last_ms = std::max(last.segment.last_ms, mark->ms);
     last.bytes = bytes.substr(last.segment.begin - offset, last.segment.end - last.segment.begin);
-    auto state =
-        mark->state.empty() || mark->repeats ? std::nullopt : FromJson<ShardState>(mark->state);
+    auto state = mark->state.empty() ? std::nullopt : FromJson<ShardState>(mark->state);
     if (!state.has_value()) continue;
+    last.recorder = state->recorder;
+    if (mark->repeats) continue;
     last.states.push_back({last.segment.end, mark->ms, *std::move(state)});
     last.segment.has_states = true;
   }

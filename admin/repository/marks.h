@@ -38,6 +38,7 @@ struct SegmentContent {
   Segment segment;
   std::string_view bytes;
   std::vector<StateChange> states;
+  uint64_t recorder = 0;  // From any state in it, also a repeated one. See ShardState.
 };
 
 // Divides the stream `bytes`, which starts with a command at `offset`, into one segment for each

@@ -439,7 +439,8 @@ std::map<RunId, uint64_t> ShardLog::NeededOffsets(int64_t horizon_ms) const {
     });
     const size_t first = std::max<size_t>(begun, 1) - 1;
     const Place place{r, first, run.segments[first].begin};
-    keep({run.id, begun == 0 ? 0 : place.offset});
+    // The rest of a mixed run could look sound without its start.
+    keep({run.id, begun == 0 || run.recorders.size() > 1 ? 0 : place.offset});
     const Base* const base = WalkToBase(place, UINT64_MAX, nullptr);
     if (base == nullptr) {
       // A later base also gives the idle moments just before it, but not their state.

@@ -114,5 +114,33 @@ TEST_F(ShardLogTest, Safety51AJumpOfTheClockUsesUpNoneOfTheRetention) {
   EXPECT_EQ(ShardLog(objects_).MomentBefore(100'000), std::nullopt);
 }
 
+// Four segments, of which the first has a state. A base follows the third.
+ShardObjects RunWithLateBase(const RunId& run) {
+  return {.shard = kStandaloneShard,
+          .segments = {{run, 0, 1, 10, 10, true},
+                       {run, 1, 2, 20, 20},
+                       {run, 2, 3, 30, 30},
+                       {run, 3, 4, 40, 40}},
+          .bases = {{{{run, 3}, 40}}},
+          .states = {{run, {{1, 10, {.recorder = 1}}}}}};
+}
+
+TEST(MixedRunTest, Safety50ARunOfTwoRecordersGivesNoMomentAndIsPrunedOnlyAsAWhole) {
+  const RunId run{0, 0, 10};
+  ShardObjects objects = RunWithLateBase(run);
+  objects.claims = {{run, 1}};
+  EXPECT_TRUE(ShardLog(objects).Find(40).has_value());
+  objects.claims = {{run, 2}};
+  EXPECT_FALSE(ShardLog(objects).Find(40).has_value());
+  EXPECT_EQ(ShardLog(objects).NeededOffsets(40).at(run), 0U);
+}
+
+TEST(LateBaseTest, PruningKeepsTheStateOfTheIdleMomentsBeforeIt) {
+  const RunId run{0, 0, 10};
+  const ShardLog log(RunWithLateBase(run));
+  EXPECT_TRUE(log.Find(35).has_value());
+  EXPECT_EQ(log.NeededOffsets(32).at(run), 1U);
+}
+
 }  // namespace
 }  // namespace slotmesh::backup

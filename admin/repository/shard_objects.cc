@@ -142,9 +142,8 @@ absl::Status StoreSegment(Repository& repository, const SegmentContent& content)
   const std::string name = content.segment.Name();
   // A segment with another id looks sound in a listing. If this node then dies, none rewrites it.
   RETURN_IF_ERROR(repository.CheckIdentity());
-  if (!content.states.empty()) {
-    const RunClaim claim{content.segment.run, content.states.front().state.recorder};
-    RETURN_IF_ERROR(StoreClaim(repository, content.shard, claim));
+  RETURN_IF_ERROR(StoreClaim(repository, content.shard, {content.segment.run, content.recorder}));
+  if (content.segment.has_states) {
     RETURN_IF_ERROR(repository.Put(StrCat(folders.states, "/", name), ToJson(content.states)));
   }
   RETURN_IF_ERROR(

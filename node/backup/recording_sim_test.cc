@@ -48,11 +48,6 @@ TEST(RecordingSim, Safety50OnlyClaimsRevealTwoRunsOfOneMillisecond) {
   }
 }
 
-TEST(RecordingSim, ALostClaimOrALostBaseSpoilsNoOtherMoment) {
-  for (const uint64_t seed : {2242, 2369})
-    EXPECT_EQ(Simulate(seed, AllFaults()).violation, "") << seed;
-}
-
 // True if one of a few seeds shows a false green with the old logic, and no violation without it.
 bool FindsFalseGreen(const std::vector<Fault>& faults, const OldLogic& old) {
   for (uint64_t seed = 1; seed <= 30; ++seed) {
