@@ -132,10 +132,12 @@ std::optional<HostPort> StandaloneNodeIn(const absl::Status& error) {
   return address.ok() ? std::optional(*address) : std::nullopt;
 }
 
-// Only a single port knows SENTINEL. A user without the right to it gets NOPERM there.
+// Only a single port knows SENTINEL. It refuses the command if the user lacks the right to it, or
+// if the node is in no formed cluster.
 bool IsSinglePort(RespClient& client) {
   const auto reply = client.Ask({"SENTINEL", "HELP"});
-  return reply.ok() && (!reply->is_error() || CauseOf(*reply) == Cause::kNoPermission);
+  return reply.ok() && (!reply->is_error() || CauseOf(*reply) == Cause::kNoPermission ||
+                        CauseOf(*reply) == Cause::kClusterDown);
 }
 
 absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& login,

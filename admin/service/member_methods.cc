@@ -61,13 +61,20 @@ absl::Status Operate(RunningCall& call, absl::FunctionRef<absl::Status(Operation
   return status;
 }
 
+// A new member refuses clients until it has the map and the shared users.
+absl::Status AwaitAllMembers(RunningCall& call) {
+  ConfigControl* const config = call.state.options.config;
+  return config != nullptr ? config->AwaitApplied() : absl::OkStatus();
+}
+
 absl::Status OnForm(RunningCall& call, const wire::FormRequest& request) {
   std::vector<NodeAddress> others;
   for (const wire::Address& address : request.others()) {
     ASSIGN_OR_RETURN(others.emplace_back(), ReadAddress(address));
   }
   return Operate(call, [&](Operations& operations) {
-    return operations.Form(others, static_cast<int>(request.replicas()));
+    RETURN_IF_ERROR(operations.Form(others, static_cast<int>(request.replicas())));
+    return AwaitAllMembers(call);
   });
 }
 
@@ -75,8 +82,7 @@ absl::Status OnAddNode(RunningCall& call, const wire::AddNodeRequest& request) {
   ASSIGN_OR_RETURN(const NodeAddress node, ReadAddress(request.node()));
   return Operate(call, [&](Operations& operations) {
     RETURN_IF_ERROR(operations.AddNode(node, request.replica_of(), request.accept_data_loss()));
-    ConfigControl* const config = call.state.options.config;
-    return config != nullptr ? config->AwaitApplied() : absl::OkStatus();
+    return AwaitAllMembers(call);
   });
 }
 

@@ -210,7 +210,8 @@ Verdict ModuleMayWrite(Request& r) {
                             .origin = r.origin,
                             .now_ms = r.engine.now_ms};
   r.slot = request.keys.slot;
-  if (r.slot == kNoSlot && !Has(request.flags, Flag::kWrite)) return kPass;
+  constexpr Flag kUsesKeys = Flag::kWrite | Flag::kReadOnly | Flag::kTouchesArbitraryKeys;
+  if (r.slot == kNoSlot && !Has(request.flags, kUsesKeys)) return kPass;
   return r.engine.role->Admit(request, r.client);
 }
 
@@ -223,6 +224,17 @@ Verdict OfferedOnThisPort(Request& r) {
   return Refused(Code::kNotInThisState,
                  StrCat("ERR '", r.command->full_name(),
                         "' is not available on the single port; use the node's ordinary port"));
+}
+
+// Such a node would act as an empty server (SAFETY 53). A login passes, because clients take its
+// failure for a wrong password. A proxy client returns its requests to the client's own node.
+Verdict NodeIsInCluster(Request& r) {
+  if (r.engine.single_port->IsInFormedCluster() || r.client.single.is_proxy ||
+      Has(r.command->flags(), Flag::kNoAuth)) {
+    return kPass;
+  }
+  r.client.close_after_reply = true;
+  return Refused(Code::kClusterDown, "CLUSTERDOWN This node belongs to no formed cluster");
 }
 
 // Never refuses. The checks and the handler need the index of the selected database.
@@ -433,6 +445,7 @@ bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
                                 LoggedIn,
                                 UserMayRun,
                                 OfferedOnThisPort,
+                                NodeIsInCluster,
                                 AllowedWhileSubscribed,
                                 AllowedForReplicas,
                                 ClientFitsLimit,

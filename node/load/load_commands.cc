@@ -127,7 +127,7 @@ constexpr CommandSpec kLoadSubcommands[] = {
     {.name = "keys",
      .handler = &LoadKeys,
      .arity = Arity::Exactly(3),
-     .flags = kLoadFlags,
+     .flags = kLoadFlags | Flag::kTouchesArbitraryKeys,
      .databases = {.all = true},
      .group = "server",
      .since = "8.8.0",

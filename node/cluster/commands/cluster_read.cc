@@ -180,7 +180,10 @@ void CountKeysInSlot(CommandContext& ctx, Args args) {
 }
 
 void GetKeysInSlot(CommandContext& ctx, Args args) {
-  if (StateOrRefuse(ctx) == nullptr) return;
+  const ClusterState* const state = StateOrRefuse(ctx);
+  if (state == nullptr) return;
+  // SAFETY 55. The row has the peers' flags, which do not say that it lists keys.
+  if (state->picture().remembered != nullptr) return ctx.reply().Error(errors::kClusterDown);
   const std::optional<int64_t> slot = ParseInt64(args[2]);
   const std::optional<int64_t> count = ParseInt64(args[3]);
   if (!slot.has_value() || !count.has_value()) return ctx.reply().Error(errors::kNotInteger);

@@ -306,6 +306,11 @@ bool ClusterState::IsHeld(const SlotRequest& request, const Client& client, bool
 Verdict ClusterState::Admit(const SlotRequest& request, const Client& client) {
   const RequestNeeds needs = NeedsOf(request, client);
   if (request.keys.slot < 0) [[unlikely]] {
+    if (picture_->remembered != nullptr && MayListKeys(request, client) &&
+        (request.origin == RequestOrigin::kClient || RunsClientRequest(engine_))) {
+      return RefuseOrPark({slots::RouteOutcome::kUnserved}, request, client);  // SAFETY 55.
+    }
+    if (!Has(request.flags, Flag::kWrite)) return std::nullopt;
     if (Verdict verdict = AdmitWithoutKeys(request, client, needs)) return verdict;
   } else if (Verdict verdict = AdmitInSlot(request, client, needs)) {
     return verdict;

@@ -113,6 +113,16 @@ bool ChangesAllKeys(const SlotRequest& request, const Client& client) {
   return changes;
 }
 
+// A fast command, such as DBSIZE, can only count.
+bool MayListKeys(const SlotRequest& request, const Client& client) {
+  bool lists = false;
+  ForEachPart(request, client, [&](const RequestPart& part) {
+    lists |= Has(part.flags, Flag::kTouchesArbitraryKeys) ||
+             (Has(part.flags, Flag::kReadOnly) && !Has(part.flags, Flag::kFast));
+  });
+  return lists;
+}
+
 bool NamesDifferentKeys(const SlotRequest& request, const Client& client) {
   std::optional<std::string_view> first;
   bool different = false;

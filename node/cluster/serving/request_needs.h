@@ -28,6 +28,9 @@ RequestNeeds NeedsOf(const SlotRequest& request, const Client& client);
 
 // True if a command of the request changes keys that it does not name, as FLUSHALL does.
 bool ChangesAllKeys(const SlotRequest& request, const Client& client);
+
+// True if the reply to a request without keys may show keys or their names.
+bool MayListKeys(const SlotRequest& request, const Client& client);
 // True if the request names at least two different keys.
 bool NamesDifferentKeys(const SlotRequest& request, const Client& client);
 // Which of the request's keys `keyspace` has. A request without keys has all of them.

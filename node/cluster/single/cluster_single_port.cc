@@ -43,7 +43,7 @@ ClusterSinglePort::ClusterSinglePort(const Dependencies& dependencies)
               .links = dependencies.links,
               .bytes_of = dependencies.bytes_of,
               .post = dependencies.post}),
-      host_(dependencies.state, {engine_, dispatcher_, clients_, dependencies.post}),
+      host_(ProxyClient::Dependencies{engine_, dispatcher_, clients_, state_, dependencies.post}),
       exports_({engine_, state_, catalog_, dependencies.links}),
       sentinel_(engine_, state_) {
   clients_.set_single_port_base(
@@ -53,7 +53,7 @@ ClusterSinglePort::ClusterSinglePort(const Dependencies& dependencies)
 
 ClusterSinglePort::~ClusterSinglePort() { engine_.single_port = nullptr; }
 
-// Clients move to another node only when their connection closes.
+// Clients move to another node only when their connection closes (SAFETY 53).
 void ClusterSinglePort::FollowMembership() {
   const slots::SlotMap& map = state_.picture().Shown();
   if (map.data().nodes.empty()) return;  // The node is fetching its ledger.

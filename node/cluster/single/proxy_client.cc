@@ -66,23 +66,35 @@ void ProxyClient::Configure(const RelayedState& state) {
                                  : kRelayedReplyBytesMax);
   SetUser(state);
   SetTracking(state);
+  FollowSharedUser();
 }
 
 // A rule fails here only if it names a command or category that this node lacks. Such a rule can
 // neither allow nor forbid anything here.
 void ProxyClient::SetUser(const RelayedState& state) {
-  if (state.user.empty()) return client_.user.reset();
-  if (client_.user != nullptr && client_.user->name() == state.user && rules_ == state.rules)
-    return;
+  if (state.user.empty()) return sent_user_.reset();
+  if (sent_user_ != nullptr && sent_user_->name() == state.user && rules_ == state.rules) return;
   rules_ = state.rules;
-  client_.user = std::make_shared<AclUser>(state.user, deps_.engine.access.environment());
+  sent_user_ = std::make_shared<AclUser>(state.user, deps_.engine.access.environment());
   // A new user starts with the channels of this node's acl-pubsub-default.
-  client_.user->Apply("resetchannels").IgnoreError();
+  sent_user_->Apply("resetchannels").IgnoreError();
   std::vector<std::string_view> words;
   for (const absl::string_view word : absl::StrSplit(rules_, ' ')) words.push_back(ToStd(word));
   for (const std::string& rule : JoinSelectors(words).value_or(std::vector<std::string>())) {
-    client_.user->Apply(rule).IgnoreError();
+    sent_user_->Apply(rule).IgnoreError();
   }
+}
+
+// A node without a map may have older users than the client's node, and serves no database.
+void ProxyClient::FollowSharedUser() {
+  if (client_.close_now) return;
+  const AccessControl& access = deps_.engine.access;
+  client_.user = sent_user_;
+  if (sent_user_ == nullptr || deps_.state.self() == nullptr) return;
+  if (!access.IsShared(sent_user_->name())) return;
+  std::shared_ptr<AclUser> shared = access.users().Find(sent_user_->name());
+  if (shared == nullptr || !shared->enabled()) return Close(client_, /*after_replies=*/false);
+  client_.user = std::move(shared);
 }
 
 // The tracking table remembers the keys that the client has read under its id, so they stay.
@@ -200,6 +212,7 @@ void ProxyClient::Continue() {
   // Since the call of Resume(), the request may have been answered or have begun another wait.
   if (!std::exchange(resumed_, false) || running_ || client_.blocked != 0 || link_ == nullptr)
     return;
+  if (client_.close_now) return;
   deps_.dispatcher.BeginTurn();
   Guarded([this] {
     if (replying_) {
@@ -316,6 +329,7 @@ void ProxyClient::Send(RelayKind kind, Args words, int64_t wait_ms) {
 }
 
 bool ProxyClient::TakeInvalidation(const Args* keys) {
+  if (client_.close_now) return true;
   const Args changed = keys == nullptr ? Args() : *keys;
   // The reply of a request that only waits will be newer than the change.
   if (unanswered_ && (running_ || !client_.waits())) {

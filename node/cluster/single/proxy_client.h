@@ -21,6 +21,7 @@
 #include <string>
 
 #include "node/clients/client_table.h"
+#include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/single/frames.h"
 #include "node/cluster/single/reply_window.h"
 #include "node/dispatch/dispatcher.h"
@@ -38,6 +39,7 @@ class ProxyClient final : public ClientHost, public std::enable_shared_from_this
     Engine& engine;
     Dispatcher& dispatcher;
     ClientTable& clients;
+    const ClusterState& state;
     // Runs a task on the engine thread later, outside any command.
     TaskPoster post;
   };
@@ -48,6 +50,9 @@ class ProxyClient final : public ClientHost, public std::enable_shared_from_this
 
   // REQUIRES: no request is unanswered.
   void Configure(const RelayedState& state);
+  // Prefers this node's copy of a shared user to the rules that the client's node has sent, and
+  // closes the client of a revoked one (SAFETY 54). Call after the shared users have changed.
+  void FollowSharedUser();
   // Takes a kQueued or kRequest frame. REQUIRES: `words` is not empty.
   void Take(const RelayHead& head, Args words);
   void Unblock(bool with_error);
@@ -77,7 +82,7 @@ class ProxyClient final : public ClientHost, public std::enable_shared_from_this
   void SetTracking(const RelayedState& state);
   // Runs `work`, during which Dismiss() takes effect only afterwards.
   void Guarded(absl::FunctionRef<void()> work);
-  bool MayRunNext() const { return !unanswered_ && !window_.full() && link_ != nullptr; }
+  bool MayRunNext() const { return !unanswered_ && !window_.full() && !client_.close_now; }
   bool MayRunLong(Args words) const;
   void RunBacklog();
   void Run(const RelayHead& head, Args words);
@@ -99,8 +104,9 @@ class ProxyClient final : public ClientHost, public std::enable_shared_from_this
   std::list<Frame> backlog_;  // Frames that could not run when they came.
   // Invalidations must follow the reply that they may concern. An empty list stands for all keys.
   std::list<OwnedArgs> invalidations_;
-  std::string rules_;    // Of client_.user.
-  int64_t wait_ms_ = 0;  // RelayHead::wait_ms of the unanswered request.
+  std::shared_ptr<AclUser> sent_user_;  // As the client's node describes it. Null for no user.
+  std::string rules_;                   // Of sent_user_.
+  int64_t wait_ms_ = 0;                 // RelayHead::wait_ms of the unanswered request.
   ReplyWindow window_;
   bool unanswered_ = false;
   bool replying_ = false;  // The unanswered request has run, and its reply waits for credit.

@@ -317,6 +317,8 @@ const slots::NodeInfo* RequestRelay::OwnerOf(const Client& client, int number) c
 
 OwnerLink* RequestRelay::OpenLink(const Client& client, const slots::NodeInfo* owner) {
   if (owner == nullptr) return nullptr;
+  // The cluster may have revoked the client's user without this node's knowledge (SAFETY 54).
+  if (!deps_.catalog.IsCurrent() || deps_.state.picture().config.behind) return nullptr;
   std::unique_ptr<OwnerLink>& link = links_[{owner->id, IsSynced(engine_, client)}];
   if (link == nullptr)
     link = std::make_unique<OwnerLink>(deps_.links, static_cast<OwnerLink::Receiver&>(*this),

@@ -31,7 +31,11 @@ class RelayHost::Link final : public RequestTunnel {
   }
 
   void CloseIfPeerIsDead() {
-    if (!host_.state_.IsUp(peer_)) client_.host()->Close(client_, /*after_replies=*/false);
+    if (!host_.deps_.state.IsUp(peer_)) client_.host()->Close(client_, /*after_replies=*/false);
+  }
+
+  void FollowSharedUsers() {
+    for (const auto& [id, proxy] : proxies_) proxy->FollowSharedUser();
   }
 
   void SayGoodbye() {
@@ -79,7 +83,7 @@ class RelayHost::Link final : public RequestTunnel {
     if (!state.has_value()) return false;
     std::shared_ptr<ProxyClient>& proxy = proxies_[id];
     if (proxy == nullptr) {
-      const bool for_own_node = peer_ == host_.state_.self_id();
+      const bool for_own_node = peer_ == host_.deps_.state.self_id();
       proxy = std::make_shared<ProxyClient>(host_.deps_, client_, id, for_own_node);
     }
     proxy->Configure(*state);
@@ -92,13 +96,12 @@ class RelayHost::Link final : public RequestTunnel {
   absl::flat_hash_map<uint64_t, std::shared_ptr<ProxyClient>> proxies_;  // By the client's own id.
 };
 
-RelayHost::RelayHost(const ClusterState& state, ProxyClient::Dependencies dependencies)
-    : state_(state), deps_(std::move(dependencies)) {}
+RelayHost::RelayHost(ProxyClient::Dependencies dependencies) : deps_(std::move(dependencies)) {}
 
 RelayHost::~RelayHost() = default;
 
 bool RelayHost::Accept(Client& client, std::string_view owner, const slots::NodeId& peer) {
-  if (slots::NodeId::FromHex(owner) != state_.self_id()) return false;
+  if (slots::NodeId::FromHex(owner) != deps_.state.self_id()) return false;
   std::unique_ptr<Link>& link = links_[client.id()];
   link = std::make_unique<Link>(*this, client, peer);
   client.tunnel = link.get();
@@ -109,6 +112,9 @@ bool RelayHost::Accept(Client& client, std::string_view owner, const slots::Node
 
 void RelayHost::OnPicture() {
   for (const auto& [id, link] : links_) link->CloseIfPeerIsDead();
+  const auto config = deps_.state.self() == nullptr ? nullptr : deps_.state.picture().config.stored;
+  if (std::exchange(followed_, config) == config) return;
+  for (const auto& [id, link] : links_) link->FollowSharedUsers();
 }
 
 void RelayHost::SayGoodbye() {

@@ -9,7 +9,7 @@
 #include <memory>
 
 #include "absl/types/span.h"
-#include "node/cluster/serving/cluster_state.h"
+#include "node/cluster/link/shared_config.h"
 #include "node/cluster/single/proxy_client.h"
 #include "node/registry/command_spec.h"
 
@@ -17,7 +17,7 @@ namespace slotmesh::node {
 
 class RelayHost {
  public:
-  RelayHost(const ClusterState& state, ProxyClient::Dependencies dependencies);
+  explicit RelayHost(ProxyClient::Dependencies dependencies);
   ~RelayHost();
   RelayHost(const RelayHost&) = delete;
   RelayHost& operator=(const RelayHost&) = delete;
@@ -25,6 +25,7 @@ class RelayHost {
   // Turns the client's connection into a link from the node `peer`, if `owner` is this node's id.
   bool Accept(Client& client, std::string_view owner, const slots::NodeId& peer);
   // Closes the links of dead nodes. Their waiting proxy clients would pop elements for nobody.
+  // REQUIRES: the node has applied the picture's shared users.
   void OnPicture();
   // Notifies the other nodes of the requests that have not run, so that they keep those clients.
   // The caller then sends the links' output and runs no further request.
@@ -33,8 +34,8 @@ class RelayHost {
  private:
   class Link;
 
-  const ClusterState& state_;
   const ProxyClient::Dependencies deps_;
+  std::shared_ptr<const SharedConfig> followed_;     // Of the last picture. Null if it had no map.
   std::map<uint64_t, std::unique_ptr<Link>> links_;  // By the id of the link's client.
 };
 
