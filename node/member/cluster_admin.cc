@@ -20,7 +20,9 @@
 #include "node/member/database_changes.h"
 #include "node/member/holdings.h"
 #include "node/member/library_states.h"
+#include "node/member/secret_probe.h"
 #include "node/member/used_bytes.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/ledger/state.h"
 
@@ -215,11 +217,14 @@ absl::Status Admin::Meet(const std::string& host, uint16_t port, uint16_t bus_po
     return deps_.family.state->link().Meet(ip, port, bus_port);
   });
   if (!asked.ok()) return asked;
+  SecretProbe probe(/*configured=*/!deps_.auth.options().secret.empty(), clock.MonotonicNanos());
+  const auto call = [&] { return admin::AskStanding(deps_.auth, *ip, bus_port).status(); };
   while (clock.MonotonicNanos() < deadline_ns) {
     const absl::StatusOr<bool> joined = OnEngine<bool>(
         [ip = *ip, bus_port](ClusterState& state) { return HasJoined(state.map(), ip, bus_port); });
     if (!joined.ok()) return joined.status();
     if (*joined) return absl::OkStatus();
+    RETURN_IF_ERROR(probe.Step(clock.MonotonicNanos(), call));
     std::this_thread::sleep_for(absl::ToChronoMilliseconds(kPoll));
   }
   return absl::DeadlineExceededError(
