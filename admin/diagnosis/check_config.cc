@@ -37,10 +37,39 @@ void CheckRequiredModules(const ClusterView& view, Findings* out) {
   }
 }
 
+void CheckOwnFiles(const ClusterView& view, Findings* out) {
+  if (const auto members = MembersThatShow(view, Symptom::kRetiredSecret); !members.empty()) {
+    out->push_back(
+        {.severity = Severity::kWarning,
+         .state = State::kRetiredSecret,
+         .cause = StrCat("the files of ", Addresses(view, members),
+                         " have a retired secret or password"),
+         .consequence = "A node that starts with these files and an empty directory accepts it. "
+                        "With a retired secret, it cannot join.",
+         .advice = "Write the current one into the files. Restart a node that has it on its "
+                   "command line. To see which it is",
+         .command = Slotmesh(view, "config diff")});
+  }
+  const auto disabling = MembersThatShow(view, Symptom::kHiddenUserDisabled);
+  const bool grave = !disabling.empty();
+  const auto members = grave ? disabling : MembersThatShow(view, Symptom::kHiddenUserDiffers);
+  if (members.empty()) return;
+  out->push_back({.severity = grave ? Severity::kWarning : Severity::kInfo,
+                  .state = State::kHiddenUserDiffers,
+                  .cause = StrCat("the files of ", Addresses(view, members),
+                                  grave ? " disable a shared user who can still log in"
+                                        : " define a shared user in another way"),
+                  .consequence = "The cluster's user hides that of the files, also after ACL LOAD.",
+                  .advice = "Change the user with slotmesh users, or update or remove its line in "
+                            "the files. To see its name",
+                  .command = Slotmesh(view, "config diff")});
+}
+
 }  // namespace
 
 void CheckSharedConfig(const ClusterView& view, Findings* out) {
   CheckRequiredModules(view, out);
+  CheckOwnFiles(view, out);
   if (const auto members = MembersThatShow(view, Symptom::kConfigNotApplied); !members.empty()) {
     out->push_back(
         {.severity = Severity::kWarning,

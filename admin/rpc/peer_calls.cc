@@ -6,6 +6,7 @@
 #include "admin/rpc/admin.pb.h"
 #include "admin/rpc/client.h"
 #include "slots/base/host_port.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -74,6 +75,13 @@ absl::StatusOr<Standing> AskStanding(bus::Authenticator& auth, const std::string
                   .log = *log,
                   .decides = reply->decides(),
                   .arbiter = reply->arbiter()};
+}
+
+absl::StatusOr<bool> AskHasOnlySharedPassword(bus::Authenticator& auth, const std::string& ip,
+                                              uint16_t bus_port) {
+  ASSIGN_OR_RETURN(const auto client, Dial(auth, ip, bus_port, kStandingTimeout));
+  ASSIGN_OR_RETURN(const auto reply, client->Call<wire::ConfigReply>(wire::ConfigRequest()));
+  return reply.has_only_shared_password();
 }
 
 absl::Status AskToDetach(bus::Authenticator& auth, const slots::NodeInfo& replica) {

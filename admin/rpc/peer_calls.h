@@ -25,6 +25,9 @@ absl::StatusOr<MoveTotals> AskMoveTotals(bus::Authenticator& auth, const slots::
 // The node at this address need not be a member.
 absl::StatusOr<Standing> AskStanding(bus::Authenticator& auth, const std::string& ip,
                                      uint16_t bus_port);
+// True if the node needs a password that its cluster shares and its own files lack.
+absl::StatusOr<bool> AskHasOnlySharedPassword(bus::Authenticator& auth, const std::string& ip,
+                                              uint16_t bus_port);
 // Runs ClusterControl::Detach on `replica`.
 absl::Status AskToDetach(bus::Authenticator& auth, const slots::NodeInfo& replica);
 // Runs Operations::Failover on `replica`, without force. It continues after a timeout.

@@ -74,7 +74,14 @@ class Host:
 
     def admit(self, other: "Host", port: int, possible: bool = True) -> None:
         """Whether what the other host sends to this host's TCP port arrives."""
-        rule = ["INPUT", "-s", other.address, "-p", "tcp", "--dport", port, "-j", "DROP"]
+        self._filter(other, "--dport", port, possible)
+
+    def admit_replies(self, other: "Host", port: int, possible: bool = True) -> None:
+        """Whether what the other host sends from its own TCP port arrives."""
+        self._filter(other, "--sport", port, possible)
+
+    def _filter(self, other: "Host", end: str, port: int, possible: bool) -> None:
+        rule = ["INPUT", "-s", other.address, "-p", "tcp", end, port, "-j", "DROP"]
         run([*self.enter, _IPTABLES, "-D" if possible else "-A", *rule])
 
     def close(self):

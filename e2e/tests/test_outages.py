@@ -107,9 +107,16 @@ class SharedConfigOutageTest(OutageTest):
         self.assert_healthy()
 
     def test_rotation_unfinished(self):
-        first, _, _ = self.form(**{"cluster-secret": "before-the-rotation"})
+        first, _, _ = self.form(appendonly="yes", **{"cluster-secret": "before-the-rotation"})
         self.cluster.slotmesh("secret", "rotate", "--keep-old")
         self.operator.follow(first, "rotation-unfinished")
+        finding = self.operator.await_state(first, "retired-secret", first=True, command=True)
+        self.assertIn("cluster-secret", self.operator.try_command(finding["command"])[1])
+        secret = first.call("CONFIG", "GET", "cluster-secret")[1].decode()
+        for node in self.running():
+            node.stop()
+            node.options["cluster-secret"] = secret
+            node.start()
         self.assert_healthy()
 
 

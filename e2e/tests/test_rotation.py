@@ -80,12 +80,12 @@ class RotationTest(SharedConfigTest):
         visitor.join()
         self.assertEqual(visitor.errors, [])
 
-    def reconnect(self, replica):
+    def reconnect(self, replica, findings=()):
         """The replica has to prove its secret, password and certificate anew."""
         replica.stop()
         replica.start()
         replica.await_link()
-        self.await_findings(set())
+        self.await_findings(set(findings))
 
     def admits(self, node, secret):
         bus = ("--bus", f"{node.host}:{node.port + 10000}")
@@ -96,13 +96,13 @@ class RotationTest(SharedConfigTest):
         (secret,) = set(self.values("cluster-secret"))
         return secret
 
-    def rotate_secret(self):
+    def rotate_secret(self, findings=()):
         *_, replica = self.form(6, 1, self.options)
         old = self.secret_in_force()
         with self.traffic():
             ((words,),) = page_commands("The secret")
             self.tool(*words)
-            self.reconnect(replica)
+            self.reconnect(replica, findings)
         for node in self.nodes:
             self.assertFalse(self.admits(node, old))
             self.assertTrue(self.admits(node, self.secret_in_force()))
@@ -115,7 +115,7 @@ class RotationTest(SharedConfigTest):
 
     def test_a_configured_secret_although_the_files_keep_the_old_one(self):
         self.options["cluster-secret"] = OLD_SECRET
-        self.rotate_secret()
+        self.rotate_secret({"retired-secret"})
         for node in self.nodes:
             node.kill()
         self.cluster.start()
@@ -135,7 +135,7 @@ class RotationTest(SharedConfigTest):
             self.assertTrue(self.admits(replica, OLD_SECRET) and self.admits(replica, new))
             for _ in range(2):
                 self.tool(*rotate)
-            self.await_findings(set())
+            self.await_findings({"retired-secret"})
         self.assertEqual(self.secret_in_force(), new)
         self.assertFalse(self.admits(replica, OLD_SECRET))
 
@@ -151,7 +151,7 @@ class RotationTest(SharedConfigTest):
             self.password = visitor.password = "new"
             visitor.await_writes()
             self.tool(*retire[0])
-            self.reconnect(replica)
+            self.reconnect(replica, {"retired-secret"})  # The command lines keep the old one.
         self.assertFalse(any(self.log_in(node, "default", "old") for node in self.nodes))
 
     def test_the_certificate_authority(self):

@@ -23,6 +23,7 @@
 #include "node/commands/server/command_family.h"
 #include "node/commands/sort/sort.h"
 #include "node/dispatch/every_node.h"
+#include "node/engine/ignored_password.h"
 #include "node/engine/server_observer.h"
 #include "node/load/load_commands.h"
 #include "node/member/bus_access.h"
@@ -34,6 +35,16 @@ namespace slotmesh::node {
 namespace {
 
 constexpr int64_t kHttpRetryMillis = 1000;
+
+// REQUIRES: the node has applied the shared users, which hide its own.
+void LogOwnUsers(const Engine& engine, Log& log) {
+  for (const auto& [name, user] : engine.access.users().all()) {
+    if (user->enabled() || engine.access.IsShared(name)) continue;
+    log.Notice(StrCat("The user '", name, "' is disabled: there is no 'on' among its rules."));
+  }
+  const std::string ignored_password = WarningOfIgnoredPassword(engine);
+  if (!ignored_password.empty()) log.Warning(ignored_password);
+}
 
 }  // namespace
 
@@ -104,10 +115,6 @@ absl::Status Node::Parts::LoadUsers() {
   if (!status.ok()) {
     return absl::InvalidArgumentError(
         StrCat("Aborting startup because of ACL errors: ", ToStd(status.message())));
-  }
-  for (const auto& [name, user] : access.users().all()) {
-    if (user->enabled()) continue;
-    log.Notice(StrCat("The user '", name, "' is disabled: there is no 'on' among its rules."));
   }
   return absl::OkStatus();
 }
@@ -410,6 +417,7 @@ absl::Status Node::Check(const Environment& environment) {
   if (!config.loadmodule.empty()) parts->access.AssumeModuleCommands();
   status = parts->modules.CheckConfigured();
   if (status.ok()) status = parts->LoadUsers();
+  if (status.ok()) LogOwnUsers(parts->engine, parts->log);
   if (status.ok()) status = parts->settings.Begin();
   if (status.ok()) status = parts->server.listeners().Check();
   if (status.ok()) status = CheckHttpAddresses(config);
@@ -452,6 +460,7 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   parts->SetLimits();
   parts->peer_connections.set_clock(parts->engine.clock);
   if (parts->cluster != nullptr) parts->cluster->ApplySharedConfig();
+  LogOwnUsers(parts->engine, parts->log);
   LogConnectionFaults(parts->server, parts->replication.replicas(), parts->log);
   parts->server.hooks().on_tls_open = [parts = parts.get()](Client& client,
                                                             const TlsSession& session) {

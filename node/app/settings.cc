@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "node/engine/engine_settings.h"
-#include "node/engine/ignored_password.h"
 #include "node/process/cpu_list.h"
 #include "node/process/open_files.h"
 #include "node/stats/allocator_mover.h"
@@ -37,8 +36,6 @@ absl::Status CheckClients(const Config& config) {
 absl::Status Settings::Begin() {
   WarnOfInert();
   WarnOfBusTls();
-  const std::string ignored_password = WarningOfIgnoredPassword(engine_);
-  if (!ignored_password.empty()) log_.Warning(ignored_password);
   absl::Status status = CheckCpuLists();
   if (!status.ok()) return status;
   engine_.certificates = &tls_.certificates();

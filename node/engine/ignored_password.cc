@@ -10,6 +10,7 @@ std::string WarningOfIgnoredPassword(const Engine& engine) {
   const AclUser& user = engine.access.users().default_user();
   const bool open = !engine.access.default_needs_login();
   if (config.requirepass.empty() || !user.enabled()) return "";
+  if (engine.access.IsShared(kDefaultUserName)) return "";  // The files do not decide.
   if (!open && user.Accepts(config.requirepass)) return "";
   return StrCat("'requirepass' has no effect: clients need ", open ? "no" : "another",
                 " password, because ",

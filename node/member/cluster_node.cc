@@ -112,6 +112,8 @@ absl::Status ClusterNode::Open() {
   control.proves_administrator = [this](const std::vector<std::string>& proofs) {
     return ProvesAdministrator(env_.engine, proofs, AuthSources());
   };
+  control.shares_password = [this] { return shared_->SharesPassword(); };
+  control.on_password_notice = [this] { shared_->OnPasswordNotice(); };
   control.seed = random();
   control.node_file = config.cluster_config_file;
   control.binds = binds;
@@ -283,8 +285,12 @@ void ClusterNode::StartReconciler() {
       observer_->set_activity(text);
     }));
   };
+  const auto on_password_notice = [this] {
+    env_.executor.Post(lifetime_.Guard([this] { shared_->OnPasswordNotice(); }));
+  };
   declared_ = std::make_unique<DeclaredCluster>(
-      DeclaredCluster::Environment{admin_->control(), *auth_, env_.engine.clock, on_activity},
+      DeclaredCluster::Environment{admin_->control(), *auth_, env_.engine.clock, on_activity,
+                                   on_password_notice},
       env_.engine.config);
   env_.settings.OnChange({"cluster-seeds", "cluster-auto-rebalance"}, [this](const Config& now) {
     declared_->Follow(now);
@@ -355,6 +361,7 @@ void ClusterNode::Tick() {
   local_ = std::move(local);
   shared_->Step();
   observer_->set_has_config_problems(!shared_->follower().problems().empty());
+  observer_->set_file_conflicts(shared_->file_conflicts());
   observer_->set_disk(driver_->disk_condition());
   backups_->Tick();
   events_->Step(role_->loaded());

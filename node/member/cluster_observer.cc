@@ -91,6 +91,9 @@ admin::HealthReport ClusterObserver::OwnHealth() const {
   admin::HealthReport report = GatherOwnHealth(sources_);
   faults_.AddTo(&report);
   report.Set(admin::Symptom::kConfigNotApplied, has_config_problems_);
+  report.Set(admin::Symptom::kRetiredSecret, file_conflicts_.retired);
+  report.Set(admin::Symptom::kHiddenUserDisabled, file_conflicts_.disabled);
+  report.Set(admin::Symptom::kHiddenUserDiffers, file_conflicts_.differs);
   report.Set(admin::Symptom::kDiskSlow, disk_.slow);
   report.Set(admin::Symptom::kDiskNearlyFull, disk_.nearly_full);
   report.Set(admin::Symptom::kDiskFailing, !disk_.error.ok());

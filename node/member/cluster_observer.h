@@ -13,6 +13,7 @@
 
 #include "admin/view/cluster_view.h"
 #include "node/cluster/driver/disk_health.h"
+#include "node/cluster/shared/file_conflicts.h"
 #include "node/member/events/outage_finder.h"
 #include "node/member/lasting_faults.h"
 #include "node/member/member_role.h"
@@ -37,6 +38,7 @@ class ClusterObserver {
   void ReportScaleDown(uint32_t ordinal_limit);
   void set_has_config_problems(bool has) { has_config_problems_ = has; }
   void set_outages(const OutageFinder* outages) { outages_ = outages; }
+  void set_file_conflicts(const FileConflicts& conflicts) { file_conflicts_ = conflicts; }
   void set_disk(const DiskCondition& disk) { disk_ = disk; }
   void set_backup(std::optional<uint32_t> age_seconds, bool failing) {
     backup_age_seconds_ = age_seconds;
@@ -63,6 +65,7 @@ class ClusterObserver {
   absl::Duration ordinal_limit_until_;  // Of Uptime().
   std::string activity_;
   bool has_config_problems_ = false;
+  FileConflicts file_conflicts_;
   std::optional<uint32_t> backup_age_seconds_;
   bool backup_fails_ = false;
   DiskCondition disk_;

@@ -33,17 +33,26 @@ std::string NameOfOrigin(SettingOrigin origin) {
   return "node";
 }
 
+// The cluster replaces these two values without setting their directives.
+SettingOrigin OriginInForce(const SettingState& state, const Config& config,
+                            const SharedConfig& shared) {
+  const bool replaced =
+      (state.name == "cluster-secret" && state.value != config.cluster_secret) ||
+      (state.name == kRequirepass && shared.Find(ConfigKind::kUser, kDefaultUserName) != nullptr);
+  return replaced ? SettingOrigin::kCluster : state.origin;
+}
+
 void AddSettings(const ConfigStore& settings, const SharedConfig& shared, ConfigReport* report) {
   const std::string secret = settings.Get({"cluster-secret"}).front().second;
   for (const SettingState& state : settings.States()) {
     const Directive* const directive = FindDirective(state.name);
-    ConfigReport::Setting& setting = report->settings.emplace_back(
-        ConfigReport::Setting{.name = state.name,
-                              .value = state.value,
-                              .origin = NameOfOrigin(state.origin),
-                              .shareable = state.shareable,
-                              .shared = shared.Find(ConfigKind::kSetting, state.name) != nullptr,
-                              .alias = directive == nullptr ? "" : std::string(directive->alias)});
+    ConfigReport::Setting& setting = report->settings.emplace_back(ConfigReport::Setting{
+        .name = state.name,
+        .value = state.value,
+        .origin = NameOfOrigin(OriginInForce(state, settings.config(), shared)),
+        .shareable = state.shareable,
+        .shared = shared.Find(ConfigKind::kSetting, state.name) != nullptr,
+        .alias = directive == nullptr ? "" : std::string(directive->alias)});
     if (!state.sensitive || state.value.empty()) continue;
     setting.digest =
         static_cast<uint32_t>(slots::Checksum(HashOfPassword(StrCat(secret, "\n", state.value)))) |
@@ -84,6 +93,9 @@ absl::StatusOr<ConfigReport> ConfigAdmin::Report(bool with_users) {
     for (const auto& [key, problem] : follower.problems()) {
       report.problems.push_back(StrCat(DescribeRecord(key), ": ", problem));
     }
+    env_.config().InspectFiles();
+    const std::vector<std::string>& conflicts = env_.config().file_conflicts().descriptions;
+    report.problems.insert(report.problems.end(), conflicts.begin(), conflicts.end());
     done(std::move(report));
   };
   return env_.executor.Await<absl::StatusOr<ConfigReport>>(gather, kConfigCall);

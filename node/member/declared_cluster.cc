@@ -130,7 +130,18 @@ admin::Survey DeclaredCluster::TakeSurvey() {
   }
   ask();
   for (std::thread& asker : askers) asker.join();
+  AskForSharedPassword(survey);
   return survey;
+}
+
+void DeclaredCluster::AskForSharedPassword(const admin::Survey& survey) const {
+  const auto formed = std::ranges::find_if(survey, [](const admin::SeedAnswer& seed) {
+    return seed.standing.has_value() && seed.standing->history == admin::History::kFormed;
+  });
+  if (formed == survey.end() || stop_.HasBeenNotified()) return;
+  const absl::StatusOr<bool> shared =
+      admin::AskHasOnlySharedPassword(env_.auth, formed->host, formed->bus_port);
+  if (shared.value_or(false)) env_.on_password_notice();
 }
 
 }  // namespace slotmesh::node

@@ -36,6 +36,8 @@ class DeclaredCluster {
     Clock& clock;
     // Called on the reconciler's thread, as Reconciler::Environment::on_activity.
     std::function<void(const std::string&)> on_activity;
+    // Called on that thread if a formed seed has only a shared password (SAFETY 56).
+    std::function<void()> on_password_notice;
   };
 
   DeclaredCluster(Environment environment, const Config& config);
@@ -51,6 +53,7 @@ class DeclaredCluster {
   void Run();
   admin::Survey ResolveSeeds();
   admin::Survey TakeSurvey();
+  void AskForSharedPassword(const admin::Survey& survey) const;
 
   const Environment env_;
   absl::Notification stop_;

@@ -6,6 +6,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "admin/cli/change/locked_joiner.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/render.h"
 #include "admin/session/newcomer.h"
@@ -85,11 +86,12 @@ int AddNode(const Invocation& cli, const AddNodeArguments& args) {
     if (!able.ok()) return cli.Fail(able);
     request.set_replica_of((*member)->id());
   }
-  if (auto ready = PrepareJoiner(args.node, cli.connect, cluster->status(), args.accept_data_loss);
-      !ready.ok()) {
-    return cli.Fail(ready);
+  const absl::Status ready =
+      PrepareJoiner(args.node, cli.connect, cluster->status(), args.accept_data_loss);
+  auto address = ready.ok() ? LocateForJoin(args.node, cli.connect) : ready;
+  if (absl::IsUnauthenticated(ready)) {
+    address = LocateLockedJoiner(cli, cluster->status(), args.node, ready);
   }
-  auto address = LocateForJoin(args.node, cli.connect);
   if (!address.ok()) return cli.Fail(address.status());
   *request.mutable_node() = *std::move(address);
   const int code = cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {

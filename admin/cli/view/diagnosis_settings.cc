@@ -159,8 +159,8 @@ void FindOnlySharedPasswords(const Survey& survey, wire::ClusterStatus* status) 
        .cause = StrCat("the files of ", AddressList(members), " set no password"),
        .consequence = "Such a node admits everybody if it starts with an empty directory or an "
                       "older release.",
-       .advice = "Add requirepass to their configuration files. The cluster's password overrides "
-                 "it."},
+       .advice = "Add the password or the line 'user default off' to their files. The cluster's "
+                 "user overrides it."},
       nullptr, status);
 }
 

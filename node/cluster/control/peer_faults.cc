@@ -60,6 +60,11 @@ std::optional<PeerFault> FaultOf(const bus::PeerEvent& event) {
   }
 }
 
+bool IsOfStranger(const bus::PeerEvent& event) {
+  return event.what == bus::PeerEvent::What::kWrongNode ||
+         event.what == bus::PeerEvent::What::kCredentialsRefused;
+}
+
 void PeerFaults::Note(absl::Time now, const PeerFault& fault) {
   const auto key = std::pair(fault.node, fault.kind);
   if (records_.size() >= kFaultsMax && !records_.contains(key)) return;

@@ -24,6 +24,8 @@ namespace slotmesh::node {
 
 // Absent if the event is no refusal.
 std::optional<PeerFault> FaultOf(const bus::PeerEvent& event);
+// True if another node may have taken the member's address.
+bool IsOfStranger(const bus::PeerEvent& event);
 
 class PeerFaults {
  public:

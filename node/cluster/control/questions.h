@@ -29,6 +29,9 @@ inline constexpr std::string_view kAskIntroduce = "introduce";  // Introduction 
 // As kAskSecret, from a node that has pinned its secret.
 inline constexpr std::string_view kAskPinSecret = "pin-secret";
 inline constexpr uint32_t kPinSecretSince = 4;  // The protocol version that brought it.
+// The caller's cluster shares a password (SAFETY 56). Request and answer are empty. The caller
+// ignores the error of an older node.
+inline constexpr std::string_view kAskLock = "lock";
 
 // Members that an answer names, voters first.
 inline constexpr size_t kNamedPeersMax = 64;

@@ -122,6 +122,7 @@ class Driver : public ControlDriver {
   // Engine thread. `done` gets the outcome of the input that carries the ticket.
   uint64_t TicketFor(Done done);
   void OnPeer(const PeerEvent& event);
+  void SendPasswordNotice(const std::string& address);  // Engine thread.
   void OnFrame(const bus::Sender& sender, Channel channel, bus::Frame frame);
   void OnPubSubFrame(const bus::Sender& sender, std::string payload);
   // Sets `question.call`.
@@ -397,6 +398,8 @@ void Driver::OnPeer(const PeerEvent& event) {
   if (event.channel == Channel::kControl) {
     if (up || down) Step(LinkChanged{event.peer, up});
     if (std::optional<PeerFault> fault = FaultOf(event)) Step(PeerRefused{*std::move(fault)});
+    if (IsOfStranger(event) && peers_.contains(event.peer))
+      ToEngine([this, address = peers_.at(event.peer).address] { SendPasswordNotice(address); });
     return;
   }
   if (event.channel == Channel::kPubSub) {
@@ -414,6 +417,12 @@ void Driver::OnPeer(const PeerEvent& event) {
       if (bulk_.on_lost) bulk_.on_lost(peer);
     });
   }
+}
+
+void Driver::SendPasswordNotice(const std::string& address) {
+  if (!env_.shares_password()) return;
+  transport_->Call(address, std::string(kAskLock), "", ControlNode::kAskTimeout,
+                   [](const auto&) {});
 }
 
 bool Driver::KillLinks(const slots::NodeId& node) {
@@ -497,6 +506,10 @@ void Driver::OnStranger(RpcRequest question, bus::CallReply reply) {
 void Driver::OnCall(RpcRequest question, bus::CallReply reply) {
   if (filter_.DropsQuestions()) [[unlikely]]
     return;
+  if (question.method == kAskLock) {
+    ToEngine(env_.on_password_notice);
+    return reply(std::string());
+  }
   question.call = ++next_call_;
   // Calls that nobody answered in time are dropped by their askers; here they leave in order.
   while (calls_.size() >= ControlNode::kOpenAsksMax) calls_.erase(calls_.begin());
@@ -523,6 +536,7 @@ absl::Status Driver::Meet(const std::string& ip, uint16_t port, uint16_t bus_por
   boost::system::error_code error;
   boost::asio::ip::make_address(ip, error);
   if (error) return absl::InvalidArgumentError("not an address");
+  SendPasswordNotice(JoinHostPort(ip, bus_port));
   Post(MeetNode{JoinHostPort(ip, bus_port), env_.prove_passwords()});
   return absl::OkStatus();
 }
@@ -545,16 +559,12 @@ void Driver::GiveUpLease(bool given_up) { Post(LeaseGivenUp{given_up}); }
 void Driver::AcceptData() { Post(DataAccepted{}); }
 
 bus::SendResult Driver::SendBulk(const slots::NodeId& to, std::string payload) {
-  bus::Frame frame;
-  frame.kind = bus::FrameKind::kMigration;
-  frame.payload = std::move(payload);
+  bus::Frame frame{.kind = bus::FrameKind::kMigration, .payload = std::move(payload)};
   return transport_->Send(to, Channel::kBulk, std::move(frame));
 }
 
 bus::SendResult Driver::SendPubSub(const slots::NodeId& to, std::string payload) {
-  bus::Frame frame;
-  frame.kind = bus::FrameKind::kPubSub;
-  frame.payload = std::move(payload);
+  bus::Frame frame{.kind = bus::FrameKind::kPubSub, .payload = std::move(payload)};
   return transport_->Send(to, Channel::kPubSub, std::move(frame));
 }
 

@@ -46,6 +46,10 @@ struct ControlEnvironment {
   // passwords, and whether one of such proofs is of an administrator here.
   std::function<std::vector<std::string>()> prove_passwords;
   std::function<bool(const std::vector<std::string>& proofs)> proves_administrator;
+  // Engine thread. While the first returns true, this node notifies each node that it meets, or
+  // finds in a member's place. That node then calls the second (SAFETY 56).
+  std::function<bool()> shares_password;
+  std::function<void()> on_password_notice;
   std::string node_file;                 // FindNodeFolders() says what belongs to it.
   std::vector<std::string> binds;        // Of the bus, "ip:port".
   std::vector<grpc::Service*> services;  // Served beside the bus; outlive the driver.

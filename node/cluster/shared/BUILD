@@ -9,6 +9,7 @@ cc_folder(
         "//node/acl",
         "//node/cluster/link",
         "//node/cluster/serving",
+        "//node/commands/acl",
         "//node/config",
         "//node/engine",
         "//node/resp",

@@ -43,6 +43,7 @@ class ChangePlanner {
   absl::Status Clear();
   absl::Status StepRotation(const SharedEdit& edit);
   void ForgetOldDeletions();
+  void NoteHiddenUsers();
 
   const PlanningInput& input_;
   const AccessControl& access_;
@@ -247,11 +248,28 @@ void ChangePlanner::ForgetOldDeletions() {
   }
 }
 
+void ChangePlanner::NoteHiddenUsers() {
+  std::vector<std::string> names;
+  for (const auto& [name, user] : draft_.touched_users()) {
+    const AclUser* const own = access_.FindOwn(name);
+    if (own == nullptr || !user.has_value() || access_.IsShared(name)) continue;
+    const bool built_in = name == kDefaultUserName && !access_.default_needs_login();
+    if (!built_in) names.push_back(name);
+  }
+  if (names.empty()) return;
+  planned_.outcome.notes.push_back(
+      StrCat("The nodes' files and ACL LOAD no longer count for ",
+             DescribeRecord({ConfigKind::kUser, names[0]}),
+             names.size() == 1 ? "" : StrCat(" and ", names.size() - 1, " more"),
+             ". Make further changes with 'slotmesh users'."));
+}
+
 absl::StatusOr<PlannedChange> ChangePlanner::Finish() {
   const absl::Status safe = CheckLockout(input_.engine, before_, draft_, input_.has_replicas);
   if (!safe.ok()) return safe;
   if (planned_.clears) return std::move(planned_);
   if (!draft_.touched_users().empty()) ForgetOldDeletions();
+  NoteHiddenUsers();
   planned_.change = draft_.ToChange();
   const size_t bytes = input_.stored.With(planned_.change, {}).bytes();
   if (std::max(bytes, Encode(planned_.change).size()) > kSharedConfigBytesMax) {

@@ -5,6 +5,7 @@
 
 #include "absl/strings/escaping.h"
 #include "node/cluster/shared/user_record.h"
+#include "node/commands/acl/hidden_user.h"
 #include "node/engine/access_control.h"
 #include "slots/base/strings.h"
 
@@ -29,13 +30,6 @@ std::string DescribeRecord(const ConfigKey& key) {
 
 void ConfigFollower::Start(const ConfigState& state, bool has_current_aof) {
   ConfigChange assumed;
-  if (state.missing && !engine_.access.default_needs_login() &&
-      state.stored->Find(ConfigKind::kUser, kDefaultUserName) == nullptr) {
-    log_.Warning(
-        "The cluster shares users or settings, but this node has no copy of them. Its default user "
-        "is disabled until another member has sent them.");
-    assumed.written.push_back({{ConfigKind::kUser, std::string(kDefaultUserName)}, "off"});
-  }
   // Otherwise the cluster's appendonly would replace the unread file with an empty one.
   if (state.behind && has_current_aof && !engine_.config.appendonly) {
     assumed.written.push_back({{ConfigKind::kSetting, "appendonly"}, "yes"});
@@ -44,6 +38,7 @@ void ConfigFollower::Start(const ConfigState& state, bool has_current_aof) {
                                   : std::make_shared<const SharedConfig>(
                                         state.stored->With(assumed, state.stored->digest())));
   as_of_ = state.as_of;
+  SetLocked(state.missing || state.awaited);
   started_ = true;
 }
 
@@ -51,12 +46,44 @@ bool ConfigFollower::MayChangeSettings() const {
   return !started_ || (loaded_ && !engine_.loading.any());
 }
 
-void ConfigFollower::Follow(const ConfigState& state) {
-  if (!started_ || state.missing) return;
-  if (state.stored != applied_) ApplyDifference(state.stored);
-  as_of_ = state.as_of;
+void ConfigFollower::Follow(const ConfigState& state, LoginRules logins) {
+  if (!started_) return;
+  provisional_ = logins.provisional;
+  if (!state.missing) {
+    if (state.stored != applied_) ApplyDifference(state.stored);
+    as_of_ = state.as_of;
+  }
+  SetLocked(logins.locked);
   if (postponed_.empty() || !MayChangeSettings()) return;
   for (const std::string& name : std::exchange(postponed_, {})) ApplySetting(name);
+}
+
+// A node that has a password needs no lock. The cluster may also have set http-auth.
+void ConfigFollower::SetLocked(bool wanted) {
+  if (wanted == locked() || (wanted && engine_.access.default_needs_login())) return;
+  const ConfigRecord user{{ConfigKind::kUser, std::string(kDefaultUserName)}, "off"};
+  const ConfigRecord pages{{ConfigKind::kSetting, "http-auth"}, "yes"};
+  lock_ = wanted ? SharedConfig().With({.written = {user, pages}}, {}) : SharedConfig();
+  ApplyUser(user.key.name);
+  ApplySetting(pages.key.name);
+  if (!wanted) return log_.Notice("This node has its cluster's users, and admits clients again.");
+  log_.Warning(
+      "This node has no password, and lacks the users and settings that its cluster shares. It "
+      "refuses the default user until it is a member and has received them.");
+}
+
+const ConfigRecord* ConfigFollower::RecordInForce(ConfigKind kind, std::string_view name) const {
+  const ConfigRecord* const record = lock_.Find(kind, name);
+  return record != nullptr ? record : applied_->Find(kind, name);
+}
+
+// A connection does not record its password. Disabling the user for a moment closes them all.
+void ConfigFollower::EndProvisionalLogins(const AclUser& next) {
+  AccessControl& access = engine_.access;
+  const std::shared_ptr<const AclUser> old = access.users().Find(next.name());
+  if (old == nullptr || CompareHiddenUser(*old, &next) != HiddenDifference::kPassword) return;
+  const AclUser disabled(next.name(), access.environment());
+  access.Share(next.name(), &disabled);
 }
 
 void ConfigFollower::ApplyDifference(std::shared_ptr<const SharedConfig> next) {
@@ -89,8 +116,9 @@ void ConfigFollower::OnModulesChanged() {
 void ConfigFollower::ApplyUser(const std::string& name) {
   AccessControl& access = engine_.access;
   std::string problem;
-  if (const ConfigRecord* const record = applied_->Find(ConfigKind::kUser, name)) {
+  if (const ConfigRecord* const record = RecordInForce(ConfigKind::kUser, name)) {
     RecordedUser recorded = UserOfRecord(*record, access.environment());
+    if (provisional_) EndProvisionalLogins(recorded.user);
     access.Share(name, &recorded.user);
     problem = std::move(recorded.problem);
   } else if (applied_->Find(ConfigKind::kDeletedUser, name) != nullptr &&
@@ -109,7 +137,7 @@ void ConfigFollower::ApplySetting(const std::string& name) {
     problems_[key] = "it changes when the node has loaded its data";
     return;
   }
-  const ConfigRecord* const record = applied_->Find(ConfigKind::kSetting, name);
+  const ConfigRecord* const record = RecordInForce(ConfigKind::kSetting, name);
   if (name == kRequirepass) {
     // Its hook would overwrite the password of the node's own default user.
     const std::string value = record != nullptr ? record->value : settings_.OwnValue(name);

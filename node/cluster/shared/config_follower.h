@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "node/cluster/link/shared_config.h"
+#include "node/cluster/shared/login_gate.h"
 #include "node/config/config_store.h"
 #include "node/engine/engine.h"
 #include "slots/base/log.h"
@@ -44,10 +45,12 @@ class ConfigFollower {
   // From now on, settings change whenever the node loads nothing.
   void OnLoaded() { loaded_ = true; }
   // Call with each picture, and several times a second. Not within a command.
-  void Follow(const ConfigState& state);
+  void Follow(const ConfigState& state, LoginRules logins = {});
   // A module has come or gone, which may solve or cause problems.
   void OnModulesChanged();
 
+  // True while the node has disabled its default user, because it lacks the cluster's users.
+  bool locked() const { return !lock_.empty(); }
   const SharedConfig& applied() const { return *applied_; }
   // applied() has all changes up to this map.
   const slots::MapVersion& as_of() const { return as_of_; }
@@ -58,7 +61,11 @@ class ConfigFollower {
 
  private:
   void ApplyDifference(std::shared_ptr<const SharedConfig> next);
-  // Both make the node agree with applied() about that name.
+  void SetLocked(bool wanted);
+  // The record of the lock, or else that of applied(). Null if neither has one.
+  const ConfigRecord* RecordInForce(ConfigKind kind, std::string_view name) const;
+  void EndProvisionalLogins(const AclUser& next);
+  // Both make the node agree with RecordInForce() about that name.
   void ApplyUser(const std::string& name);
   void ApplySetting(const std::string& name);
   void SetProblem(const ConfigKey& key, const std::string& problem);
@@ -68,10 +75,12 @@ class ConfigFollower {
   ConfigStore& settings_;
   Log& log_;
   std::shared_ptr<const SharedConfig> applied_ = std::make_shared<SharedConfig>();
+  SharedConfig lock_;  // Its records hide those of `applied_`.
   slots::MapVersion as_of_;
   std::map<ConfigKey, std::string> problems_;
   std::vector<ConfigKey> last_changed_;
   std::set<std::string> postponed_;  // Settings that wait for the end of a load.
+  bool provisional_ = false;         // See LoginRules.
   bool started_ = false;
   bool loaded_ = false;
 };

@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "node/cluster/link/decision_status.h"
 #include "node/cluster/link/rotated_secret.h"
+#include "node/engine/single_port.h"
 #include "slots/base/strings.h"
 #include "slots/ledger/required_modules.h"
 
@@ -13,6 +14,7 @@ namespace slotmesh::node {
 namespace {
 
 constexpr int64_t kReportRetryMillis = 500;
+constexpr int64_t kInspectFilesMillis = 2000;
 
 bool HasReplicas(const slots::SlotMap& map) {
   return std::ranges::any_of(map.data().shards,
@@ -27,14 +29,8 @@ MemberConfig::MemberConfig(Dependencies dependencies)
       poll_(deps_.state, deps_.nodes, follower_, deps_.engine.clock) {}
 
 void MemberConfig::Start(bool has_current_aof) {
-  const ConfigState& state = deps_.state.picture().config;
-  follower_.Start(state, has_current_aof);
-  const std::string& configured = deps_.engine.config.cluster_secret;
-  const std::string current = RotatedSecret::For(state, configured).current;
-  if (configured.empty() || current.empty() || current == configured) return;
-  deps_.log.Warning(
-      "The cluster's secret has been rotated, and this node uses the rotated one in place of its "
-      "cluster-secret. Update the directive, because the node needs it if it loses its files.");
+  files_.emplace(deps_.settings, deps_.engine.access.environment());
+  follower_.Start(deps_.state.picture().config, has_current_aof);
 }
 
 void MemberConfig::OnLoaded() {
@@ -44,9 +40,45 @@ void MemberConfig::OnLoaded() {
 
 void MemberConfig::Step() {
   if (deps_.engine.script != nullptr) return;
-  follower_.Follow(deps_.state.picture().config);
+  const ConfigState& config = deps_.state.picture().config;
+  const int64_t now_ns = deps_.engine.clock.MonotonicNanos();
+  follower_.Follow(config, gate_.Step({.config = config,
+                                       .has_map = deps_.state.self() != nullptr,
+                                       .formed = deps_.engine.single_port->IsInFormedCluster(),
+                                       .now_ns = now_ns}));
+  if (now_ns >= inspect_at_ns_ || inspected_ != follower_.applied().digest()) InspectFiles();
   FollowModules();
   while (!proposing_ && !waiting_.empty() && ProposeFirst()) {
+  }
+}
+
+bool MemberConfig::SharesPassword() const {
+  const AccessControl& access = deps_.engine.access;
+  return access.IsShared(kDefaultUserName) && access.default_needs_login() && !follower_.locked() &&
+         !deps_.state.picture().config.inherited;
+}
+
+void MemberConfig::OnPasswordNotice() {
+  gate_.OnPasswordNotice();
+  Step();
+}
+
+// A node without a map may have an old state, which newer files would seem to contradict.
+void MemberConfig::InspectFiles() {
+  if (!files_.has_value() || deps_.state.self() == nullptr) return;
+  inspect_at_ns_ = deps_.engine.clock.MonotonicNanos() + kInspectFilesMillis * kNanosPerMilli;
+  const SharedConfig& shared = follower_.applied();
+  const bool edited = !shared.empty() && files_->Refresh();
+  if (std::exchange(inspected_, shared.digest()) == shared.digest() && !edited) return;
+  const RotatedSecret rotated =
+      RotatedSecret::For(deps_.state.picture().config, deps_.engine.config.cluster_secret);
+  const FileConflicts before = std::exchange(
+      conflicts_,
+      FindFileConflicts(files_->secret(), files_->users(), rotated, deps_.engine.access));
+  for (const std::string& conflict : conflicts_.descriptions) {
+    if (std::ranges::count(before.descriptions, conflict) > 0) continue;
+    deps_.log.Warning(StrCat("This node has not applied ", conflict,
+                             ". Update the files, because they apply if it loses its directory."));
   }
 }
 
@@ -92,7 +124,9 @@ void MemberConfig::Submit(std::vector<SharedEdit> edits, Done done) {
 }
 
 void MemberConfig::AwaitApplied(std::function<void()> done) {
-  if (deps_.state.picture().config.decided.is_zero()) return done();
+  if (deps_.state.picture().config.decided.is_zero()) {
+    return deps_.nodes.AwaitMapKnown(deps_.state.map().version(), std::move(done));
+  }
   poll_.Await(/*changed_ms=*/0, {}, [done = std::move(done)](const SharedOutcome&) { done(); });
 }
 

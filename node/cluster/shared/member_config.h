@@ -7,6 +7,7 @@
 
 #include <deque>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,9 @@
 #include "node/cluster/shared/applied_poll.h"
 #include "node/cluster/shared/change_planner.h"
 #include "node/cluster/shared/config_follower.h"
+#include "node/cluster/shared/file_conflicts.h"
+#include "node/cluster/shared/login_gate.h"
+#include "node/cluster/shared/own_files.h"
 #include "node/engine/shared_changes.h"
 
 namespace slotmesh::node {
@@ -44,12 +48,21 @@ class MemberConfig : public SharedChanges {
   void Step();
 
   void Submit(std::vector<SharedEdit> edits, Done done) override;
-  // Calls `done` when the live members have applied what is shared, or have had their time.
+  // Calls `done` when the live members have the map and what is shared, or have had their time.
   void AwaitApplied(std::function<void()> done);
   // FAILED_PRECONDITION while a member runs a release without the shared configuration.
   absl::Status CheckProtocol() const;
 
   const ConfigFollower& follower() const { return follower_; }
+
+  // True if the cluster has set a default user who needs a password or is disabled.
+  bool SharesPassword() const;
+  // Another node has reported SharesPassword() of a cluster that expects this node.
+  void OnPasswordNotice();
+
+  // Updates file_conflicts(), and logs new ones. Step() does so every few seconds.
+  void InspectFiles();
+  const FileConflicts& file_conflicts() const { return conflicts_; }
 
  private:
   struct Waiting {
@@ -68,6 +81,11 @@ class MemberConfig : public SharedChanges {
   const Dependencies deps_;
   ConfigFollower follower_;
   AppliedPoll poll_;
+  LoginGate gate_;
+  std::optional<OwnFiles> files_;  // Absent before Start().
+  FileConflicts conflicts_;
+  ledger::ConfigDigest inspected_;  // The state for which `conflicts_` holds.
+  int64_t inspect_at_ns_ = 0;
   std::deque<Waiting> waiting_;
   bool proposing_ = false;  // The first waiting change.
   std::vector<ledger::ModuleVersion> modules_;

@@ -2,9 +2,12 @@
 #include <algorithm>
 #include <string>
 
+#include "absl/strings/escaping.h"
+#include "absl/strings/str_join.h"
 #include "node/acl/users.h"
 #include "node/commands/acl/acl.h"
 #include "node/commands/acl/acl_handlers.h"
+#include "node/commands/acl/hidden_user.h"
 #include "node/dispatch/every_node.h"
 #include "node/engine/access_control.h"
 #include "node/engine/ignored_password.h"
@@ -52,6 +55,30 @@ bool HasFile(CommandContext& ctx) {
 // Names and rules hold secrets.
 void RedactFrom(CommandContext& ctx, size_t first, Args args) {
   for (size_t i = first; i < args.size(); ++i) ctx.Redact(i);
+}
+
+// The shared users whose own definition has changed since `before`, and now contradicts theirs.
+std::vector<std::string> IneffectiveEdits(const AclUsers& before, const AccessControl& access) {
+  constexpr size_t kNamesMax = 20;
+  const AclUsers after = access.OwnUsers();
+  AclUsers::Map either = before.all();
+  either.insert(after.all().begin(), after.all().end());
+  std::vector<std::string> names;
+  for (const auto& [name, user] : either) {
+    if (!access.IsShared(name)) continue;
+    const AclUser absent(name, access.environment());  // It is disabled.
+    const AclUser& old = before.all().contains(name) ? *before.Find(name) : absent;
+    const AclUser& own = after.all().contains(name) ? *after.Find(name) : absent;
+    if (old.Describe() != own.Describe() &&
+        CompareHiddenUser(own, access.users().Find(name).get()) != HiddenDifference::kNone) {
+      names.push_back(StrCat("'", absl::Utf8SafeCHexEscape(name), "'"));
+    }
+  }
+  if (names.size() > kNamesMax) {
+    names.resize(kNamesMax);
+    names.emplace_back("and others");
+  }
+  return names;
 }
 
 }  // namespace
@@ -146,11 +173,18 @@ void AclWhoAmI(CommandContext& ctx, Args) {
 void AclLoad(CommandContext& ctx, Args) {
   if (!HasFile(ctx)) return;
   Engine& engine = ctx.engine();
+  const AclUsers before = engine.access.OwnUsers();
   const absl::Status status = engine.access.LoadFile(engine.config.aclfile);
   if (!status.ok()) return ctx.reply().Error(StrCat("ERR ", ToStd(status.message())));
   const std::string warning = WarningOfIgnoredPassword(engine);
   if (!warning.empty()) ctx.family<AclFamily>().log.Warning(warning);
-  ctx.reply().Ok();
+  const std::vector<std::string> hidden = IneffectiveEdits(before, engine.access);
+  if (hidden.empty()) return ctx.reply().Ok();
+  // An error would claim that the other users were not loaded either.
+  const std::string note = StrCat("the file does not count for ", absl::StrJoin(hidden, ", "),
+                                  ". Change shared users with 'slotmesh users'");
+  ctx.family<AclFamily>().log.Warning(StrCat("ACL LOAD: ", note));
+  ctx.reply().Simple(StrCat("OK, but ", note));
 }
 
 void AclSave(CommandContext& ctx, Args) {

@@ -1,0 +1,36 @@
+// Finds where a node's own files contradict the users and the secret of its cluster.
+//
+// Such a line has no effect now, but applies again if the node loses its directory. Pure. The cost
+// is linear in the users of the files.
+#ifndef SLOTMESH_NODE_CLUSTER_SHARED_FILE_CONFLICTS_H_
+#define SLOTMESH_NODE_CLUSTER_SHARED_FILE_CONFLICTS_H_
+
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "node/acl/user.h"
+#include "node/cluster/link/rotated_secret.h"
+#include "node/engine/access_control.h"
+
+namespace slotmesh::node {
+
+struct FileConflicts {
+  static constexpr size_t kDescribedMax = 20;
+
+  bool retired = false;   // The files have a secret or a password that the cluster refuses.
+  bool disabled = false;  // They disable a user who can log in.
+  bool differs = false;   // They define a shared user differently in any other way.
+  // "the user 'app' of its files: REASON", the gravest first. They quote no password.
+  std::vector<std::string> descriptions;
+};
+
+// `secret` and `users` are those of the files. `rotated` and `access` are in force.
+FileConflicts FindFileConflicts(std::string_view secret, std::span<const AclUser> users,
+                                const RotatedSecret& rotated, const AccessControl& access);
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_CLUSTER_SHARED_FILE_CONFLICTS_H_

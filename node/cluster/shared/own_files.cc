@@ -1,0 +1,88 @@
+#include "node/cluster/shared/own_files.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "node/acl/users.h"
+#include "node/acl/users_text.h"
+#include "slots/base/strings.h"
+#include "slots/base/text_file.h"
+
+namespace slotmesh::node {
+namespace {
+
+// Absent unless the path names a regular file. Opening a pipe again would block.
+std::optional<struct stat> StatRegularFile(const std::string& path) {
+  struct stat status {};
+  if (stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
+  return status;
+}
+
+}  // namespace
+
+OwnFiles::OwnFiles(const ConfigStore& settings, const AclEnvironment& environment)
+    : settings_(settings),
+      environment_(environment),
+      at_start_{settings.config().cluster_secret, settings.OwnValue("requirepass"),
+                settings.config().user},
+      file_at_start_(ReadConfigFile()) {}
+
+std::optional<OwnFiles::Lines> OwnFiles::ReadConfigFile() const {
+  if (!StatRegularFile(settings_.file()).has_value()) return std::nullopt;
+  ConfigStore store;
+  if (!store.LoadFile(settings_.file()).ok()) return std::nullopt;
+  const Config& config = store.config();
+  return Lines{config.cluster_secret, config.requirepass, config.user};
+}
+
+bool OwnFiles::Refresh() {
+  const bool changed = RefreshLines();
+  if (!settings_.config().aclfile.empty()) return RefreshAclFile() || changed;
+  if (changed) DeclareUsers();
+  return changed;
+}
+
+// The command line has set each value that differed from the file's at the start.
+bool OwnFiles::RefreshLines() {
+  if (std::optional<Lines> read = ReadConfigFile()) file_ = std::move(read);
+  Lines now = at_start_;
+  if (file_.has_value() && file_at_start_.has_value()) {
+    if (now.secret == file_at_start_->secret) now.secret = file_->secret;
+    if (now.password == file_at_start_->password) now.password = file_->password;
+    if (now.users == file_at_start_->users) now.users = file_->users;
+  }
+  return std::exchange(lines_, now) != now;
+}
+
+bool OwnFiles::RefreshAclFile() {
+  const std::string& path = settings_.config().aclfile;
+  const std::optional<struct stat> status = StatRegularFile(path);
+  if (!status.has_value()) return false;
+  const std::tuple stamp(status->st_ctim.tv_sec, status->st_ctim.tv_nsec, status->st_size);
+  if (std::exchange(acl_stamp_, stamp) == stamp) return false;
+  const size_t kilobytes = static_cast<size_t>(status->st_size) / 1024 + 1;
+  const absl::StatusOr<std::string> text = ReadSmallFile(path, kilobytes);
+  if (!text.ok()) return false;
+  absl::StatusOr<std::vector<AclUser>> users = ReadUsers(*text, path, environment_);
+  if (!users.ok()) return false;
+  users_ = *std::move(users);
+  return true;
+}
+
+void OwnFiles::DeclareUsers() {
+  users_.clear();
+  for (const std::vector<std::string>& words : lines_.users) {
+    const std::vector<std::string_view> rules(words.begin() + 1, words.end());
+    absl::StatusOr<AclUser> user = WithRules(AclUser(words[0], environment_), rules);
+    if (user.ok()) users_.push_back(*std::move(user));
+  }
+  const auto is_default = [](const AclUser& user) { return user.name() == kDefaultUserName; };
+  if (lines_.password.empty() || std::ranges::any_of(users_, is_default)) return;
+  users_.push_back(AclUsers::MakeDefault(environment_));
+  users_.back().Apply(StrCat(">", lines_.password)).IgnoreError();
+}
+
+}  // namespace slotmesh::node
