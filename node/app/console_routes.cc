@@ -36,21 +36,49 @@ HttpResponse JsonResponse(std::function<std::string()> make_body) {
   return {.content_type = kJsonType, .make_body = std::move(make_body)};
 }
 
+// What a route requires in addition to http-auth, which guards all of them.
+struct RouteRight {
+  bool needs_login() const { return !command[0].empty(); }
+
+  std::array<std::string_view, 2> command;  // The user must be allowed to run it.
+  bool reads_all_keys = false;
+};
+constexpr RouteRight kNoLogin = {};  // Only for a route that shows no user's data.
+constexpr RouteRight kMayListKeys = {{"serverload", "hotkeys"}, /*reads_all_keys=*/true};
+constexpr RouteRight kMayReadSlowLog = {{"slowlog", "get"}};
+constexpr RouteRight kMayListClients = {{"client", "list"}};
+
+bool HasRouteRight(const Engine& engine, const AclUser& user, const RouteRight& right) {
+  return MayRunCommand(engine, user, right.command) &&
+         (!right.reads_all_keys || user.AllowsPrefix("", AclAccess::kRead));
+}
+
 }  // namespace
 
-// A list that shows users' data, and the command whose permission it needs.
-struct ConsoleRoutes::PrivateList {
-  std::string_view name;
-  std::array<std::string_view, 2> command;
-  bool names_any_key = false;
-  Asked question;
-  std::string (*render)(const admin::MemberAnswers&);
+struct ConsoleRoutes::Route {
+  std::string_view path;
+  const RouteRight& right;  // A reference, so that a row without a right does not compile.
+  HttpResponse (ConsoleRoutes::*respond)(const HttpRequest&);
 };
 
-const ConsoleRoutes::PrivateList ConsoleRoutes::kPrivateLists[] = {
-    {"keys", {"serverload", "hotkeys"}, true, Asked::kNotableKeys, &admin::NotableKeysJson},
-    {"slowlog", {"slowlog", "get"}, false, Asked::kSlowLog, &admin::SlowLogJson},
-    {"clients", {"client", "list"}, false, Asked::kClients, &admin::ClientsJson}};
+template <Asked kQuestion, auto kRender, uint32_t kRows>
+HttpResponse ConsoleRoutes::Report(const HttpRequest&) {
+  return FromAllMembers({kQuestion, kRows}, kRender);
+}
+
+const ConsoleRoutes::Route ConsoleRoutes::kRoutes[] = {
+    {"/api/cluster", kNoLogin, &ConsoleRoutes::Cluster},
+    {"/api/events", kNoLogin, &ConsoleRoutes::Events},
+    {"/api/history", kNoLogin, &ConsoleRoutes::History},
+    {"/api/login", kNoLogin, &ConsoleRoutes::Login},
+    {"/api/slots", kNoLogin, &ConsoleRoutes::Report<Asked::kSlots, &admin::SlotLoadsJson, 0>},
+    {"/api/keys", kMayListKeys,
+     &ConsoleRoutes::Report<Asked::kNotableKeys, &admin::NotableKeysJson, admin::kConsoleRows>},
+    {"/api/slowlog", kMayReadSlowLog,
+     &ConsoleRoutes::Report<Asked::kSlowLog, &admin::SlowLogJson, admin::kConsoleRows>},
+    {"/api/clients", kMayListClients,
+     &ConsoleRoutes::Report<Asked::kClients, &admin::ClientsJson, admin::kConsoleRows>},
+};
 
 void ConsoleRoutes::AddTo(admin::HttpRoutes* routes) {
   for (const admin::ConsoleFile& file : admin::ConsoleFiles()) {
@@ -60,22 +88,21 @@ void ConsoleRoutes::AddTo(admin::HttpRoutes* routes) {
                               .make_body = [&file] { return std::string(file.bytes); }};
         };
   }
-  (*routes)["/api/cluster"] = [this](const HttpRequest&) { return Cluster(); };
-  (*routes)["/api/history"] = [this](const HttpRequest& request) { return History(request); };
-  (*routes)["/api/login"] = [this](const HttpRequest& request) { return Login(request); };
-  (*routes)["/api/slots"] = [this](const HttpRequest&) {
-    return FromAllMembers({Asked::kSlots}, &admin::SlotLoadsJson);
-  };
-  (*routes)["/api/events"] = [this](const HttpRequest&) {
-    const admin::EventHistory* const events = env_.load.events();
-    return JsonResponse(
-        std::bind_front(&admin::EventsJson, events == nullptr ? admin::EventHistory() : *events));
-  };
-  for (const PrivateList& list : kPrivateLists) {
-    (*routes)[StrCat("/api/", list.name)] = [this, &list](const HttpRequest& request) {
-      return Private(list, request);
+  for (const Route& route : kRoutes) {
+    (*routes)[std::string(route.path)] = [this, &route](const HttpRequest& request) {
+      return Serve(route, request);
     };
   }
+}
+
+HttpResponse ConsoleRoutes::Serve(const Route& route, const HttpRequest& request) {
+  if (route.right.needs_login()) {
+    const std::shared_ptr<const AclUser> user = FindHttpUser(env_.engine, request.authorization);
+    if (user == nullptr) return AskForLogin(request.authorization);
+    if (MayBeTenant(*user) || !HasRouteRight(env_.engine, *user, route.right))
+      return {.status = 403, .body = "This user may not see this list.\n"};
+  }
+  return (this->*route.respond)(request);
 }
 
 void ConsoleRoutes::Tick() {
@@ -84,7 +111,7 @@ void ConsoleRoutes::Tick() {
   });
 }
 
-HttpResponse ConsoleRoutes::Cluster() const {
+HttpResponse ConsoleRoutes::Cluster(const HttpRequest&) {
   if (std::optional<admin::ClusterView> view = env_.build_view())
     return JsonResponse(std::bind_front(&admin::ClusterJson, *std::move(view)));
   return JsonResponse(std::bind_front(&admin::StandaloneJson, env_.standalone_state()));
@@ -116,18 +143,14 @@ bool ConsoleRoutes::MayBeTenant(const AclUser& user) const {
   return view.has_value() && (view->remembered || std::ranges::any_of(view->namespaces, is_tenant));
 }
 
-bool ConsoleRoutes::HasRightsFor(const AclUser& user, const PrivateList& list) const {
-  return MayRunCommand(env_.engine, user, list.command) &&
-         (!list.names_any_key || user.AllowsPrefix("", AclAccess::kRead));
-}
-
 // It answers 200 to a wrong password too, because a 401 makes a browser show a dialog of its own.
-HttpResponse ConsoleRoutes::Login(const HttpRequest& request) const {
+HttpResponse ConsoleRoutes::Login(const HttpRequest& request) {
   const std::shared_ptr<const AclUser> user = FindHttpUser(env_.engine, request.authorization);
   admin::Json allowed = admin::Json::array();
   if (user != nullptr && !MayBeTenant(*user)) {
-    for (const PrivateList& list : kPrivateLists) {
-      if (HasRightsFor(*user, list)) allowed.push_back(list.name);
+    for (const Route& route : kRoutes) {
+      if (route.right.needs_login() && HasRouteRight(env_.engine, *user, route.right))
+        allowed.push_back(route.path.substr(route.path.rfind('/') + 1));
     }
   }
   const admin::Json name =
@@ -136,12 +159,10 @@ HttpResponse ConsoleRoutes::Login(const HttpRequest& request) const {
           .body = admin::DumpOnOneLine({{"user", name}, {"allowed", allowed}})};
 }
 
-HttpResponse ConsoleRoutes::Private(const PrivateList& list, const HttpRequest& request) {
-  const std::shared_ptr<const AclUser> user = FindHttpUser(env_.engine, request.authorization);
-  if (user == nullptr) return AskForLogin(request.authorization);
-  if (MayBeTenant(*user) || !HasRightsFor(*user, list))
-    return {.status = 403, .body = "This user may not see this list.\n"};
-  return FromAllMembers({list.question, admin::kConsoleRows}, list.render);
+HttpResponse ConsoleRoutes::Events(const HttpRequest&) {
+  const admin::EventHistory* const events = env_.load.events();
+  return JsonResponse(
+      std::bind_front(&admin::EventsJson, events == nullptr ? admin::EventHistory() : *events));
 }
 
 HttpResponse ConsoleRoutes::FromAllMembers(const admin::LoadQuestion& question, Render render) {

@@ -49,17 +49,20 @@ class ConsoleRoutes {
     std::shared_ptr<const admin::MemberAnswers> answers;  // Null while the members are being asked.
     int64_t fresh_until_ns = 0;
   };
-  struct PrivateList;
+  struct Route;
 
-  admin::HttpResponse Cluster() const;
+  // Checks the route's right, and then calls it.
+  admin::HttpResponse Serve(const Route& route, const admin::HttpRequest& request);
+  admin::HttpResponse Cluster(const admin::HttpRequest& request);
+  admin::HttpResponse Events(const admin::HttpRequest& request);
   admin::HttpResponse History(const admin::HttpRequest& request);
-  admin::HttpResponse Login(const admin::HttpRequest& request) const;
-  admin::HttpResponse Private(const PrivateList& list, const admin::HttpRequest& request);
+  admin::HttpResponse Login(const admin::HttpRequest& request);
+  template <admin::LoadQuestion::Kind kQuestion, auto kRender, uint32_t kRows>
+  admin::HttpResponse Report(const admin::HttpRequest& request);
   admin::HttpResponse FromAllMembers(const admin::LoadQuestion& question, Render render);
   bool MayBeTenant(const AclUser& user) const;
-  bool HasRightsFor(const AclUser& user, const PrivateList& list) const;
 
-  static const PrivateList kPrivateLists[3];
+  static const Route kRoutes[];  // All routes under /api/, each with the right that it needs.
 
   const Environment env_;
   std::map<admin::LoadQuestion, Gathered> gathered_;
