@@ -129,9 +129,11 @@ std::string FindingsText(const Findings& findings, size_t width) {
       text += absl::FormatTime("         Since %Y-%m-%d %H:%M:%S UTC.\n",
                                absl::FromUnixMillis(finding.since_unix_ms()), absl::UTCTimeZone());
     }
-    const std::string prose(
-        absl::StripTrailingAsciiWhitespace(absl::StripSuffix(finding.advice(), finding.command())));
-    for (const std::string& line : {finding.consequence(), prose}) {
+    const std::string prose = absl::StrCat(
+        finding.safe_step().empty() ? "" : "Last resort, cannot be undone. ",
+        absl::StripAsciiWhitespace(absl::StripPrefix(
+            absl::StripSuffix(finding.advice(), finding.command()), finding.safe_step())));
+    for (const std::string& line : {finding.consequence(), finding.safe_step(), prose}) {
       if (!line.empty())
         text += Wrapped(absl::StrCat("         ", PrintableText(line), "\n"), width);
     }

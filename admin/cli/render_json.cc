@@ -99,6 +99,8 @@ Json FindingList(const google::protobuf::RepeatedPtrField<wire::Finding>& findin
          {"since_unix_ms", finding.since_unix_ms() != 0 ? Json(finding.since_unix_ms()) : Json()},
          {"text", finding.text()},
          {"consequence", finding.consequence()},
+         {"safe_step", finding.safe_step()},
+         {"destructive", !finding.safe_step().empty()},
          {"advice", finding.advice()},
          {"command", finding.command()},
          {"node", finding.node()}});

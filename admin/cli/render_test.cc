@@ -94,6 +94,7 @@ TEST_F(RenderTest, CheckAndStatusPrintAFindingAlikeWithItsCommandAlone) {
   EXPECT_THAT(StatusText(status_), HasSubstr("findings 1 error (see below)\n"));
   const Json findings = Json::parse(R"([{"severity": "error", "state": "node-down",
       "since_unix_ms": null,
+      "safe_step": "", "destructive": false,
       "text": "The cause.", "consequence": "The consequence.", "node": "bbbb",
       "advice": "Remove it: slotmesh remove-node bbbb", "command": "slotmesh remove-node bbbb"}])");
   EXPECT_EQ(Json::parse(CheckJson(check))["findings"], findings);

@@ -25,7 +25,11 @@ Json FindingsJson(const std::vector<Finding>& findings) {
                      finding.since.has_value() ? Json(absl::ToUnixMillis(*finding.since)) : Json()},
                     {"text", PrintableText(finding.cause)},
                     {"consequence", PrintableText(finding.consequence)},
-                    {"advice", PrintableText(finding.advice)},
+                    {"node", finding.node.is_zero() ? "" : finding.node.ToHex()},
+                    {"destructive", finding.destructive()},
+                    {"safe_step", PrintableText(finding.safe_step)},
+                    {"last_resort", finding.destructive() ? PrintableText(finding.advice) : ""},
+                    {"advice", PrintableText(WholeAdvice(finding))},
                     {"command", PrintableText(finding.command)}});
   }
   return list;

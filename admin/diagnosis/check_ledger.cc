@@ -41,13 +41,15 @@ Finding LedgerMissing(const ClusterView& view) {
       .node = view.myself,
       .cause = StrCat(Address(view, view.myself),
                       " belongs to a cluster, but its ledger folder is gone"),
-      .consequence = "This node serves nothing until another member sends it the ledger.",
-      .advice = "Start the other members, and this node rejoins by itself. "};
+      .consequence = "This node serves nothing until another member sends it the ledger."};
+  constexpr std::string_view kRejoin = "Start the other members, and this node rejoins by itself.";
   if (view.remembered) {
-    finding.advice += "Only if most voters have lost their ledger, continue from the stored maps";
+    finding.safe_step = kRejoin;
+    finding.advice = "Only if most voters have lost their ledger, continue from the stored maps";
     finding.command = Slotmesh(view, "recover-quorum");
   } else {
-    finding.advice += "If they are lost too, the log says how to form a new cluster";
+    finding.advice =
+        StrCat(kRejoin, " If they are lost too, the log says how to form a new cluster");
     finding.command = Slotmesh(view, "logs");
   }
   return finding;
@@ -85,9 +87,8 @@ Finding AddressChanged(const ClusterView& view, const NodeInfo& before,
 void WithholdRecovery(const ClusterView& view, Finding* finding) {
   for (const NodeState& member : view.nodes) {
     if (member.id == view.myself || !Shows(view, member.id, Symptom::kHasMajority)) continue;
-    finding->advice = StrCat(Address(view, member.id),
-                             " still reaches a majority. Repair the network of this node.");
-    finding->command.clear();
+    finding->WithdrawCommand(StrCat(Address(view, member.id),
+                                    " still reaches a majority. Repair the network of this node."));
     return;
   }
 }
@@ -98,8 +99,9 @@ Finding MajorityAway(const ClusterView& view, const Attendance& attendance) {
           .cause = StrCat("this node reaches ", attendance.voters_online, " of ", attendance.voters,
                           " voters, and a majority is ", attendance.majority()),
           .consequence = std::string(kFrozen),
-          .advice = StrCat("Start ", Addresses(view, attendance.absent),
-                           " again, or repair the network to them. Only if they are lost for good"),
+          .safe_step = StrCat("Start ", Addresses(view, attendance.absent),
+                              " again, or repair the network to them."),
+          .advice = "Only if they are lost for good",
           .command = Slotmesh(view, "recover-quorum")};
 }
 

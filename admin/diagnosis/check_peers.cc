@@ -58,8 +58,7 @@ void WithdrawAdvice(const ClusterView& view, const std::vector<NodeId>& running,
     if (!gives_up && !(finding.state == State::kFailoverPending && !finding.command.empty())) {
       continue;
     }
-    finding.advice = StrCat("Reconnect ", Addresses(view, running), " first.");
-    finding.command.clear();
+    finding.WithdrawCommand(StrCat("Reconnect ", Addresses(view, running), " first."));
   }
 }
 

@@ -60,9 +60,12 @@ void AdviseFailover(const ClusterView& view, const ShardInfo& shard, const NodeI
     std::vector<NodeId> others = shard.replicas;
     std::erase_if(others,
                   [&](const NodeId& id) { return id == replica || !HasReachableCopy(view, id); });
+    const std::string primary = Address(view, shard.primary);
+    finding->safe_step =
+        HasFailed(view, shard.primary)
+            ? StrCat("Start ", primary, " again.")
+            : StrCat("Stop ", primary, ", restore its data files and start it again.");
     finding->advice = StrCat(
-        HasFailed(view, shard.primary) ? StrCat("Start ", Address(view, shard.primary), " again. ")
-                                       : "",
         "Its replica ", name, " may lack acknowledged writes, and is not promoted automatically. ",
         others.empty() ? ""
                        : StrCat("Its data would replace that of ", Addresses(view, others), ". "),
@@ -82,12 +85,12 @@ void AdviseOnDeadShard(const ClusterView& view, const ShardInfo& shard, Finding*
   const bool counted = view.StateOf(shard.primary).report.has_value();
   finding->state = State::kShardDown;
   finding->cause += ", and no live replica has a copy of its data";
-  finding->advice = StrCat(
-      "Start ", Addresses(view, down), " again. If the data is lost for good, give up ",
-      counted
-          ? StrCat("the ", Counted(KeysOf(view, shard.primary), "key"), " that it last reported")
-          : "its keys",
-      " and serve the slots empty");
+  finding->safe_step = StrCat("Start ", Addresses(view, down), " again.");
+  finding->advice = StrCat("If the data is lost for good, give up ",
+                           counted ? StrCat("the ", Counted(KeysOf(view, shard.primary), "key"),
+                                            " that it last reported")
+                                   : "its keys",
+                           " and serve the slots empty");
   finding->command = Slotmesh(view, "remove-node", shard.primary, "--accept-data-loss");
 }
 
@@ -98,16 +101,16 @@ void AdviseOnRestartedPrimary(const ClusterView& view, const ShardInfo& shard, F
                                  [&](const NodeId& id) { return HasFailed(view, id); });
   finding->state = empty ? State::kDataMissing : State::kFailoverPending;
   if (down != shard.replicas.end()) {
-    finding->advice = StrCat("Start its replica ", Address(view, *down),
-                             ", which may hold a newer copy. If that replica is lost for good");
+    finding->safe_step =
+        StrCat("Start its replica ", Address(view, *down), ", which may hold a newer copy.");
+    finding->advice = "If that replica is lost for good";
     finding->command = Slotmesh(view, "remove-node", *down);
   } else if (!std::ranges::all_of(shard.replicas,
                                   [&](const NodeId& id) { return IsOnline(view, id); })) {
     finding->advice = "Wait for its replicas, one of which does not answer at the moment.";
   } else if (empty) {
-    finding->advice =
-        "Stop the node, restore its data files and start it again. If the data is lost for good, "
-        "serve the slots empty";
+    finding->safe_step = "Stop the node, restore its data files and start it again.";
+    finding->advice = "If the data is lost for good, serve the slots empty";
     finding->command = AskMember(view, "accept-empty", shard.primary);
   } else {
     finding->advice = "It resumes from its files within seconds.";
@@ -204,9 +207,8 @@ void CheckLiveness(const ClusterView& view, const NodeState& member, Findings* o
         shard == nullptr || shard->slots.empty()
             ? "It holds no slots, so no key is affected."
             : StrCat("The shard of ", Address(view, shard->primary), " has one copy less.");
-    finding.advice =
-        "Start it again with its directory, or repair the network if it runs. If the node or its "
-        "disk is lost for good";
+    finding.safe_step = "Start it again with its directory, or repair the network if it runs.";
+    finding.advice = "If the node or its disk is lost for good";
     finding.command = Slotmesh(view, "remove-node", member.id);
   }
   out->push_back(std::move(finding));

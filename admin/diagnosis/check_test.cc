@@ -169,7 +169,7 @@ TEST(Check, WithoutAMajorityNoChangeOfTheMapIsAdvised) {
   test.report(1).Set(Symptom::kAofWriteFailed);
   EXPECT_THAT(Brief(test), ElementsAre(Asked("error majority-away: slotmesh recover-quorum"),
                                        "error save-failing"));
-  EXPECT_THAT(First(test).advice, HasSubstr("Start 127.0.0.1:7001 and 127.0.0.1:7002 again"));
+  EXPECT_THAT(First(test).safe_step, HasSubstr("Start 127.0.0.1:7001 and 127.0.0.1:7002 again"));
 }
 
 TEST(Check, ANodeThatHasMovedAdvisesSeedsBeforeRecovery) {
@@ -533,6 +533,7 @@ void Damage(std::mt19937& random, TestView* test) {
 }
 
 TEST(Check, AnyDamageIsExplainedAndNeverContradictsTheRouter) {
+  const auto gives_up = testing::ContainsRegex("remove-node|recover-quorum|accept-");
   for (uint32_t seed = 0; seed < 2000; ++seed) {
     SCOPED_TRACE(seed);
     std::mt19937 random(seed);
@@ -546,6 +547,9 @@ TEST(Check, AnyDamageIsExplainedAndNeverContradictsTheRouter) {
     ASSERT_TRUE((view.ok && !any_failed) || HealthOf(findings) == "error");
     for (const Finding& finding : findings) {
       ASSERT_NE(finding.cause, "");
+      // A member without its files is removed only to be added again, while its primary runs.
+      const bool returns = finding.state == ClusterCondition::kFilesMissing;
+      ASSERT_EQ(finding.destructive(), !returns && testing::Value(finding.command, gives_up));
       if (finding.severity != Finding::Severity::kError) continue;
       ASSERT_NE(finding.consequence, "");
       ASSERT_NE(finding.advice, "");

@@ -134,8 +134,18 @@ std::string ListOfNames(std::vector<std::string> names) {
   return text;
 }
 
+void Finding::WithdrawCommand(std::string new_advice) {
+  safe_step.clear();
+  advice = std::move(new_advice);
+  command.clear();
+}
+
+std::string WholeAdvice(const Finding& finding) {
+  return StrCat(finding.safe_step, finding.destructive() ? " " : "", finding.advice);
+}
+
 std::string AdviceWithCommand(const Finding& finding) {
-  return finding.command.empty() ? finding.advice : StrCat(finding.advice, ": ", finding.command);
+  return StrCat(WholeAdvice(finding), finding.command.empty() ? "" : ": ", finding.command);
 }
 
 std::string_view HealthOf(const std::vector<Finding>& findings) {

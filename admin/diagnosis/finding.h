@@ -85,12 +85,19 @@ struct Finding {
   // kError: clients get errors, or a member is lost. kWarning: the cluster serves, but at a risk.
   enum class Severity { kInfo, kWarning, kError };
 
+  bool destructive() const { return !safe_step.empty(); }
+  // Replaces the whole way out by advice without a command.
+  void WithdrawCommand(std::string new_advice);
+
   Severity severity = Severity::kInfo;
   ClusterCondition state = ClusterCondition::kNotServing;
   slots::NodeId node;                    // The member concerned. Zero for the whole cluster.
   std::optional<absl::Time> since = {};  // When the state began, if that is known.
   std::string cause;
   std::string consequence;
+  // Set if `command` is destructive: it gives up data, a member or votes for good. These sentences
+  // say what to try first, and `advice` then says when the command is justified.
+  std::string safe_step;
   // The next step. If there is a command, the last sentence leads up to it and has no full stop.
   std::string advice;
   // A shell command without placeholders. Empty if no command can end the state.
@@ -103,7 +110,9 @@ std::string ShellWord(std::string_view text);
 // "A, B and C", sorted. A long list ends with "and N more".
 std::string ListOfNames(std::vector<std::string> names);
 
-// The advice followed by the command.
+// The safe step followed by the advice.
+std::string WholeAdvice(const Finding& finding);
+// WholeAdvice() followed by the command.
 std::string AdviceWithCommand(const Finding& finding);
 
 // The worst severity as "ok", "warning" or "error". Notes count as "ok".

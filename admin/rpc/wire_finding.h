@@ -17,6 +17,7 @@ inline wire::Finding ToWire(const Finding& finding) {
   if (finding.since.has_value()) out.set_since_unix_ms(absl::ToUnixMillis(*finding.since));
   out.set_text(finding.cause);
   out.set_consequence(finding.consequence);
+  out.set_safe_step(finding.safe_step);
   out.set_advice(AdviceWithCommand(finding));
   out.set_command(finding.command);
   if (!finding.node.is_zero()) out.set_node(finding.node.ToHex());

@@ -83,6 +83,7 @@ void Withdraw(const NodeRefs& running, wire::Finding* finding) {
   finding->set_text(absl::StrReplaceAll(finding->text(), {{"has failed", "counts as failed"}}));
   if (finding->command().empty()) return;
   finding->clear_command();
+  finding->clear_safe_step();
   finding->set_advice(StrCat(AddressList(running),
                              running.size() == 1 ? " still runs" : " still run",
                              ", so nothing is lost yet. Reconnect the members, and give up no "
