@@ -8,6 +8,7 @@
 #include "admin/console/load_json.h"
 #include "admin/diagnosis/check.h"
 #include "admin/diagnosis/check_standalone.h"
+#include "admin/diagnosis/shard_health.h"
 #include "admin/view/json_output.h"
 #include "admin/view/ownership_text.h"
 #include "slots/base/plain_text.h"
@@ -56,7 +57,29 @@ Json MemberJson(const ClusterView& view, const slots::NodeInfo& node, const char
                  {"zone", PrintableText(node.zone)},
                  {"voter", node.voter}};
   if (state.report.has_value()) AddReport(*state.report, &member);
+  // The sizes in a silent member's last report still describe its data. Its traffic is unknown.
+  if (state.health != NodeHealth::kOnline)
+    member.update(Json{{"clients", nullptr}, {"commands_per_second", nullptr}});
   return member;
+}
+
+// A primary that is only suspected keeps its slots and its lease.
+bool HasWorkingPrimary(const ClusterView& view, const slots::ShardInfo& shard) {
+  const PrimaryHealth health = HealthOfPrimary(view, shard);
+  if (health == PrimaryHealth::kDown || health == PrimaryHealth::kRestarted) return false;
+  const std::optional<HealthReport>& report = view.StateOf(shard.primary).report;
+  return !report.has_value() ||
+         !(report->Has(Symptom::kLoading) || report->Has(Symptom::kDataMissing) ||
+           report->Has(Symptom::kNoLease));
+}
+
+// The hash slots for which a client of this node gets an answer, if need be after a redirection.
+int ServedSlots(const ClusterView& view) {
+  int served = 0;
+  for (const slots::ShardInfo& shard : view.map->data().shards) {
+    if (view.ok && HasWorkingPrimary(view, shard)) served += shard.slots.HashSlots().count();
+  }
+  return served;
 }
 
 Json ShardJson(const ClusterView& view, const slots::ShardInfo& shard) {
@@ -80,8 +103,11 @@ Json ShardJson(const ClusterView& view, const slots::ShardInfo& shard) {
       databases.push_back(
           {{"slot", slot}, {"name", PrintableText(slots::Describe(database->name))}});
   });
-  return {
-      {"id", shard.id.ToHex()}, {"ranges", ranges}, {"databases", databases}, {"members", members}};
+  return {{"id", shard.id.ToHex()},
+          {"down", !HasWorkingPrimary(view, shard)},
+          {"ranges", ranges},
+          {"databases", databases},
+          {"members", members}};
 }
 
 // Shards appear in the order of their slots, which a failover does not change.
@@ -111,31 +137,38 @@ Json MovesJson(const ClusterView& view) {
   return list;
 }
 
+std::string WithHeading(const ConsoleHeading& heading, Json object) {
+  object["name"] = PrintableText(heading.cluster_name);
+  object["now_unix_ms"] = absl::ToUnixMillis(heading.now);
+  return DumpOnOneLine(object);
+}
+
 }  // namespace
 
-std::string ClusterJson(const ClusterView& view) {
+std::string ClusterJson(const ConsoleHeading& heading, const ClusterView& view) {
   const std::vector<Finding> findings = Check(view);
   Json others = Json::array();
   for (const slots::NodeInfo& node : view.map->data().nodes) {
     if (view.map->ShardOf(node.id) == nullptr)
       others.push_back(MemberJson(view, node, node.arbiter ? "arbiter" : "none"));
   }
-  return DumpOnOneLine({{"standalone", false},
-                        {"myself", view.myself.ToHex()},
-                        {"leader", view.ledger.leader.ToHex()},
-                        {"serves", view.ok},
-                        {"health", HealthOf(findings)},
-                        {"remembered", view.remembered},
-                        {"activity", PrintableText(view.activity)},
-                        {"assigned_slots", view.map->assigned_slots()},
-                        {"backup_age_seconds", OrNull(view.BackupAgeSeconds())},
-                        {"findings", FindingsJson(findings)},
-                        {"shards", ShardsJson(view)},
-                        {"other_members", others},
-                        {"moves", MovesJson(view)}});
+  return WithHeading(heading, {{"standalone", false},
+                               {"myself", view.myself.ToHex()},
+                               {"leader", view.ledger.leader.ToHex()},
+                               {"serves", view.ok},
+                               {"health", HealthOf(findings)},
+                               {"remembered", view.remembered},
+                               {"activity", PrintableText(view.activity)},
+                               {"assigned_slots", view.map->assigned_slots()},
+                               {"served_slots", ServedSlots(view)},
+                               {"backup_age_seconds", OrNull(view.BackupAgeSeconds())},
+                               {"findings", FindingsJson(findings)},
+                               {"shards", ShardsJson(view)},
+                               {"other_members", others},
+                               {"moves", MovesJson(view)}});
 }
 
-std::string StandaloneJson(const StandaloneState& node) {
+std::string StandaloneJson(const ConsoleHeading& heading, const StandaloneState& node) {
   const std::vector<Finding> findings = CheckStandalone(node);
   const HealthReport& report = node.report;
   Json member = {{"id", ""},
@@ -148,15 +181,15 @@ std::string StandaloneJson(const StandaloneState& node) {
                       {"ranges", Json::array()},
                       {"databases", Json::array()},
                       {"members", Json::array({member})}};
-  return DumpOnOneLine({{"standalone", true},
-                        {"myself", ""},
-                        {"serves", !report.Has(Symptom::kLoading)},
-                        {"health", HealthOf(findings)},
-                        {"backup_age_seconds", OrNull(report.backup_age_seconds)},
-                        {"findings", FindingsJson(findings)},
-                        {"shards", Json::array({shard})},
-                        {"other_members", Json::array()},
-                        {"moves", Json::array()}});
+  return WithHeading(heading, {{"standalone", true},
+                               {"myself", ""},
+                               {"serves", !report.Has(Symptom::kLoading)},
+                               {"health", HealthOf(findings)},
+                               {"backup_age_seconds", OrNull(report.backup_age_seconds)},
+                               {"findings", FindingsJson(findings)},
+                               {"shards", Json::array({shard})},
+                               {"other_members", Json::array()},
+                               {"moves", Json::array()}});
 }
 
 }  // namespace slotmesh::admin

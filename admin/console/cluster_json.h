@@ -4,15 +4,21 @@
 
 #include <string>
 
+#include "absl/time/time.h"
 #include "admin/diagnosis/standalone_state.h"
 #include "admin/view/cluster_view.h"
 
 namespace slotmesh::admin {
 
-std::string ClusterJson(const ClusterView& view);
+struct ConsoleHeading {
+  std::string cluster_name;  // May be empty.
+  absl::Time now;  // The page takes ages from the node's clock, because the browser's may differ.
+};
+
+std::string ClusterJson(const ConsoleHeading& heading, const ClusterView& view);
 
 // The same form for a node outside cluster mode. It appears as one shard without slots.
-std::string StandaloneJson(const StandaloneState& node);
+std::string StandaloneJson(const ConsoleHeading& heading, const StandaloneState& node);
 
 }  // namespace slotmesh::admin
 

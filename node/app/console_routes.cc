@@ -112,9 +112,11 @@ void ConsoleRoutes::Tick() {
 }
 
 HttpResponse ConsoleRoutes::Cluster(const HttpRequest&) {
+  const admin::ConsoleHeading heading{env_.engine.config.cluster_name,
+                                      absl::FromUnixMicros(env_.engine.clock.WallMicros())};
   if (std::optional<admin::ClusterView> view = env_.build_view())
-    return JsonResponse(std::bind_front(&admin::ClusterJson, *std::move(view)));
-  return JsonResponse(std::bind_front(&admin::StandaloneJson, env_.standalone_state()));
+    return JsonResponse(std::bind_front(&admin::ClusterJson, heading, *std::move(view)));
+  return JsonResponse(std::bind_front(&admin::StandaloneJson, heading, env_.standalone_state()));
 }
 
 // The query is "recent" for the last minute only, and "node=ID" for each member that is to count.

@@ -75,6 +75,10 @@ cluster-machine:
   meaning: >-
     The machine that runs the node's container, so that copies and votes are spread over machines.
     By default, the announced address names the machine.
+cluster-name:
+  meaning: >-
+    The name in the console's header and title, up to 64 bytes of printable UTF-8. Without one, the
+    console shows the node's address.
 cluster-primaries:
   meaning: >-
     Declares the number of shards at which the cluster forms by itself. It then also repairs and

@@ -8,6 +8,7 @@
 #include "node/config/enum_names.h"
 #include "node/config/seed_address.h"
 #include "node/config/special_fields.h"
+#include "slots/base/plain_text.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -24,6 +25,13 @@ const char* CheckBackupTarget(std::string_view target) {
   if (target.starts_with("s3://")) return CheckNoLogin(target);
   if (target.empty() || target.starts_with('/')) return nullptr;
   return "it must be an absolute path or s3://BUCKET/PREFIX";
+}
+
+const char* CheckClusterName(std::string_view name) {
+  constexpr size_t kBytesMax = 64;
+  if (name.size() > kBytesMax) return "it must have at most 64 bytes";
+  const bool printable = PrintableText(name) == name && name.find('\t') == name.npos;
+  return printable ? nullptr : "it must be UTF-8 without control characters";
 }
 
 // directive_notes.yml explains the rows that Redis and Valkey lack, and the values of Special rows.
@@ -356,7 +364,7 @@ constexpr Directive kTable[] = {
         5, 1000),
     Text("cluster-machine", "", kImmutable, kLive, &Config::cluster_machine),
     Text("cluster-secret", "", kImmutable | kSensitive | kHidden, kLive, &Config::cluster_secret),
-    Text("cluster-name", "", kNotBackedUp, kLive, &Config::cluster_name),
+    Text("cluster-name", "", kNotBackedUp, kLive, &Config::cluster_name, &CheckClusterName),
     Text("cluster-announce-ip", "", kOfOneNode, kLive, &Config::cluster_announce_ip),
     Text("cluster-announce-hostname", "", kOfOneNode, kLive, &Config::cluster_announce_hostname,
          &fields::Hostname),
