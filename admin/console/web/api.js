@@ -20,16 +20,3 @@ export async function get(path, headers = {}) {
     await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }
 }
-
-export function membersOf(cluster) {
-  return [...cluster.shards.flatMap((shard) => shard.members), ...cluster.other_members];
-}
-
-// Returns a function from the id of a member, or of a shard, to its address or its primary's.
-export function addressBook(cluster) {
-  const addresses = new Map([
-    ...membersOf(cluster).map((member) => [member.id, member.address]),
-    ...cluster.shards.map((shard) => [shard.id, shard.members[0]?.address]),
-  ]);
-  return (id) => addresses.get(id) ?? id.slice(0, 8);
-}

@@ -1,158 +1,173 @@
-// The view of the last hour, for the whole cluster or one shard. The chart library draws it.
+// The view of the last hour, and the charts that other views embed.
 
 import { get } from "./api.js";
+import { membersOf, shardName, shardOf } from "./cluster.js";
 import { h } from "./dom.js";
+import { eventTable, eventsAbout, isIncident, toneOf } from "./events.js";
 import * as format from "./format.js";
-import { choice, missingMembers, note } from "./widgets.js";
+import { HOUR_SECONDS, loadHistory, nodeLines, shardLines, totalLine } from "./history.js";
+import { loadChartLibrary, plot } from "./plot.js";
+import { choice, missingMembers, note, swatch, unknown } from "./widgets.js";
 
-const HOUR_SECONDS = 3600;
-// The time that the answer to "history?recent" is sure to cover.
-const RECENT_SECONDS = 40;
-const TICK_SECONDS = [10, 30, 60, 120, 300, 600, 900];
-const TICKS_MAX = 5;
-
-const field = (name) => (step) => step[name];
-const perSecond = (text) => (value) => `${text(value)}/s`;
+const LEGEND_LINES_MAX = 8;
+const AXIS_SECONDS_MIN = 60;
+const PERIODS = [[HOUR_SECONDS, "Last hour"], [900, "Last 15 min"], [300, "Last 5 min"]];
+const OUTAGE_ENDS = { "shard-down": "shard-up", "majority-lost": "majority-back" };
+const MARK_LEGEND = { error: "▼ failure", warning: "▼ failover", ok: "▲ recovery" };
 
 function hitRate(step) {
   const lookups = step.hits_per_second + step.misses_per_second;
   return lookups === 0 ? null : step.hits_per_second / lookups;
 }
 
-// Each line of a chart has a name and a function from a step to its value.
-const CHARTS = [
-  {
-    title: "Requests",
-    text: perSecond(format.amount),
-    lines: { all: field("requests_per_second") },
-  },
-  {
-    title: "Run time of commands, slowest node",
-    text: format.micros,
-    lines: { p99: field("p99_micros"), p50: field("p50_micros") },
-  },
-  {
-    title: "Engine CPU, busiest node",
-    text: format.percent,
-    lines: { all: (step) => step.cpu_micros_per_second / 1e6 },
-  },
-  { title: "Memory of primaries", text: format.bytes, lines: { all: field("memory_bytes") } },
-  {
-    title: "Network",
-    text: perSecond(format.bytes),
-    lines: { out: field("bytes_out_per_second"), in: field("bytes_in_per_second") },
-  },
-  { title: "Hit rate", text: format.percent, lines: { all: hitRate } },
-  { title: "Keys", text: format.amount, lines: { all: field("keys") } },
-  { title: "Clients", text: format.amount, lines: { all: field("clients") } },
+// The axis reaches at least `axisMin`, so that an idle cluster shows no fractions of a key.
+function column(title, name, text, axisMin = 4) {
+  return { title, text, axisMin, value: (step) => step[name] };
+}
+
+const bytesPerSecond = (value) => `${format.bytes(value)}/s`;
+
+const MEASURES = [
+  column("Requests", "requests_per_second", format.rate),
+  column("Errors", "errors_per_second", format.rate),
+  column("Run time, p99", "p99_micros", format.micros),
+  column("Memory", "memory_bytes", format.bytes),
+  column("Keys", "keys", format.amount),
+  column("Evictions", "evictions_per_second", format.rate),
+  column("Engine CPU", "cpu_micros_per_second", format.cpu),
+  column("Replica lag", "lag_seconds", format.seconds),
+  column("Replica lag in bytes", "lag_bytes", format.bytes),
+  column("Clients", "clients", format.amount),
+  column("Network in", "bytes_in_per_second", bytesPerSecond),
+  column("Network out", "bytes_out_per_second", bytesPerSecond),
+  { title: "Hit rate", text: format.percent, axisMin: 1, value: hitRate, isRatio: true },
+  column("Run time, p50", "p50_micros", format.micros),
 ];
+export const MAIN_MEASURES = MEASURES.slice(0, 3);
 
-let shardId = "";
-let history = { nodes: null, loadedAt: 0, steps: [] };
-let drawn = [];
-
-// Asks for the whole hour only when the steps so far cannot be continued.
-async function load(cluster) {
-  const members = cluster.shards.find((shard) => shard.id === shardId)?.members ?? [];
-  const nodes = shardId === "" ? "" : members.map((member) => `&node=${member.id}`).join("");
-  const continues = nodes === history.nodes && Date.now() - history.loadedAt < RECENT_SECONDS * 1e3;
-  const [answer] = await Promise.all(
-    [get(`history?${continues ? "recent" : "all"}${nodes}`), import("./chart.min.js")]);
-  // The oldest recent step may lack the members whose clocks are ahead.
-  const fresh = continues && history.steps.length > 0 ? answer.steps.slice(1) : answer.steps;
-  const start = fresh[0]?.unix_seconds ?? Infinity;
-  const kept = continues ? history.steps.filter((step) => step.unix_seconds < start) : [];
-  const steps = [...kept, ...fresh].slice(-HOUR_SECONDS / answer.step_seconds);
-  history = { nodes, loadedAt: Date.now(), steps };
-  return { ...answer, steps, complete: nodes === "" };
+export async function loadPast() {
+  const [history, { events }] =
+    await Promise.all([loadHistory(), get("events"), loadChartLibrary()]);
+  return { history, events, scenes: new Map() };
 }
 
-function latest({ text, lines }, step) {
-  return Object.entries(lines).map(([name, value], index) => {
-    const shown = step && value(step) !== null ? text(value(step)) : "none";
-    return h("span", { class: `line-${index}` }, name === "all" ? shown : `${name} ${shown}`);
-  });
-}
-
-function createChart(canvas, { text, lines }) {
-  const time = (seconds) => format.timeOfDay(seconds * 1e3);
-  const datasets = Object.keys(lines).map((label, index) => (
-    { label, data: [], borderWidth: 2, pointRadius: 0, borderDash: index > 0 ? [5, 3] : [] }));
-  return new globalThis.Chart(canvas, {
-    type: "line",
-    data: { datasets },
-    options: {
-      animation: false,
-      parsing: false,
-      maintainAspectRatio: false,
-      interaction: { mode: "index", intersect: false },
-      scales: {
-        x: { type: "linear", ticks: { callback: time, includeBounds: false, maxRotation: 0 } },
-        y: { beginAtZero: true, ticks: { callback: (value) => text(value), maxTicksLimit: 5 } },
-      },
-      plugins: {
-        legend: { display: false },
-        tooltip: {
-          callbacks: {
-            title: ([point]) => time(point.parsed.x),
-            label: (point) => text(point.parsed.y),
-          },
-        },
-      },
-    },
-  });
-}
-
-function fill(chart, { lines }, answer) {
-  const styles = getComputedStyle(chart.canvas);
-  const colour = (name) => styles.getPropertyValue(name);
-  Object.values(lines).forEach((value, index) => Object.assign(chart.data.datasets[index], {
-    data: answer.steps.map((step) => ({ x: step.unix_seconds, y: value(step) })),
-    spanGaps: 2 * answer.step_seconds,
-    borderColor: colour(`--line-${index}`),
-    backgroundColor: colour(`--line-${index}`),
-  }));
-  const { x, y } = chart.options.scales;
-  const max = answer.steps.at(-1)?.unix_seconds ?? Date.now() / 1e3;
-  const min = Math.min(answer.steps[0]?.unix_seconds ?? max, max - 60);
-  Object.assign(x, { min, max });
-  x.ticks.stepSize = TICK_SECONDS.find((step) => step * TICKS_MAX >= max - min);
-  for (const axis of [x, y]) {
-    axis.ticks.color = colour("--muted");
-    axis.grid.color = colour("--border");
+// Returns the lines and events of a scope, and the line that gives a chart its headline.
+function contentOf(cluster, { history, events }, scope) {
+  const member = membersOf(cluster).find((one) => cluster.standalone || scope === `node/${one.id}`);
+  if (member) {
+    const lines = nodeLines(history, [member]);
+    const about = eventsAbout(events, [member], shardOf(cluster, member));
+    return { lines, summary: lines[0], events: about };
   }
-  chart.update();
+  const shards = shardLines(history, cluster);
+  const index = cluster.shards.findIndex((one) => scope === `shard/${one.id}`);
+  if (index >= 0) {
+    const { members } = cluster.shards[index];
+    const about = eventsAbout(events, members, cluster.shards[index]);
+    return { lines: nodeLines(history, members), summary: shards[index], events: about };
+  }
+  const summary = totalLine(shards);
+  return { lines: scope === "total" ? [summary] : shards, summary, events };
 }
+
+// `events` are newest first. An outage without an end counts only while the cluster confirms it,
+// because a shard that was given up never serves again.
+function outagesOf(cluster, events, now) {
+  return events.flatMap((start, index) => {
+    if (!Object.hasOwn(OUTAGE_ENDS, start.kind)) return [];
+    const end = events.slice(0, index).findLast(
+      (one) => one.kind === OUTAGE_ENDS[start.kind] && one.shard === start.shard);
+    const lasts = start.shard
+      ? cluster.shards.some((shard) => shard.id === start.shard && shard.down) : !cluster.serves;
+    return end || lasts ? [{ from: start.unix_ms / 1e3, to: end ? end.unix_ms / 1e3 : now }] : [];
+  });
+}
+
+function buildScene(cluster, past, scope, seconds) {
+  const { lines, summary, events } = contentOf(cluster, past, scope);
+  const { end, stepSeconds } = past.history;
+  const to = Math.ceil(Math.max(cluster.now_unix_ms / 1e3, end));
+  const from = Math.max(to - seconds, Math.min(to - AXIS_SECONDS_MIN, ...summary.steps.keys()));
+  const incidents = events.filter((one) => isIncident(one) && one.unix_ms >= from * 1e3);
+  const marks = incidents.map(
+    (one) => ({ at: Math.min(one.unix_ms / 1e3, to), tone: toneOf(one), text: one.text }));
+  const outages = outagesOf(cluster, events, to).filter((outage) => outage.to > from);
+  const latest = summary.steps.get(end);
+  return { lines, from, to, stepSeconds, marks, outages, incidents, latest };
+}
+
+// The scene (see plot.js) for a result of loadPast(), which caches it. `scope` is "shards",
+// "total", "shard/ID" or "node/ID".
+export function sceneOf(cluster, past, scope, seconds = HOUR_SECONDS) {
+  const key = `${scope} ${seconds}`;
+  if (!past.scenes.has(key)) past.scenes.set(key, buildScene(cluster, past, scope, seconds));
+  return past.scenes.get(key);
+}
+
+function headline({ text, value, isRatio }, step) {
+  if (!step) return unknown();
+  if (!format.isKnown(value(step))) return unknown("no data");
+  return format.atLeast(text(value(step)), step.partial && !isRatio);
+}
+
+function legend({ lines, marks, outages }) {
+  return h("p", { class: "facts legend" },
+    lines.length > LEGEND_LINES_MAX ? `${lines.length} lines. Point at a chart for the highest.`
+      : lines.map((line) => h("span", {}, swatch(line.colour), line.name)),
+    Object.entries(MARK_LEGEND).map(([tone, text]) => marks.some((mark) => mark.tone === tone) &&
+      h("span", { class: `toned ${tone}` }, text)),
+    outages.length > 0 && h("span", {}, swatch("--error-back"), "not serving"),
+    h("span", { class: "since" }, "Times in UTC"));
+}
+
+// Returns empty canvases, which paintCharts() fills once they are in the page.
+export function chartCards(scene, measures = MEASURES) {
+  const card = (measure) => h("li", { "class": "card", "data-key": measure.title },
+    h("p", { class: "spread" }, h("span", { class: "note" }, measure.title),
+      h("strong", { class: "latest" }, headline(measure, scene.latest))),
+    h("div", { "class": "chart", "data-own": true },
+      h("canvas", { "role": "img", "aria-label": `${measure.title}, over time` })));
+  return h("div", { "data-key": "charts" },
+    legend(scene), h("ul", { class: "cards" }, measures.map(card)));
+}
+
+export function paintCharts(page, scene) {
+  for (const measure of MEASURES) {
+    const canvas = page.querySelector(`[data-key="${measure.title}"] canvas`);
+    if (canvas) plot(canvas, measure, scene);
+  }
+}
+
+const chosen = { scope: "shards", seconds: HOUR_SECONDS };
+const chosenScene = (cluster, past) => sceneOf(cluster, past, chosen.scope, chosen.seconds);
 
 export const charts = {
   name: "charts",
   title: "Charts",
   seconds: 10,
-  load,
-  draw(cluster, answer) {
-    const shards = cluster.shards.map((one) => [one.id, `Shard of ${one.members[0]?.address}`]);
-    const figure = (chart) => h("li", { "class": "card", "data-key": chart.title },
-      h("h2", {}, chart.title),
-      h("p", { class: "latest" }, latest(chart, answer.steps.at(-1))),
-      h("div", { "class": "chart", "data-own": true },
-        h("canvas", { "role": "img", "aria-label": `${chart.title}, over the last hour` })));
+  load: loadPast,
+  controls: (cluster) => [
+    !cluster.standalone && choice("Show", "scope", [
+      ["shards", "Each shard"],
+      ["total", "The total"],
+      ...cluster.shards.map((shard) => [`shard/${shard.id}`, `Shard of ${shardName(shard)}`]),
+    ], chosen.scope),
+    choice("Period", "period", PERIODS, chosen.seconds),
+  ],
+  draw(cluster, past) {
+    const scene = chosenScene(cluster, past);
     return [
-      answer.complete && missingMembers(cluster, answer),
-      !cluster.standalone && choice("Show", "shard", [["", "All shards"], ...shards], shardId),
-      h("ul", { class: "cards" }, CHARTS.map(figure)),
-      note(`Each point covers ${answer.step_seconds} seconds. A node keeps up to an hour, and `,
-        "loses it when it restarts."),
+      missingMembers(cluster, past.history),
+      chartCards(scene),
+      note(`Each point covers ${scene.stepSeconds} seconds. A gap is unknown, and a total with ≥ `,
+        "or dashes lacks a shard. Run times, CPU and lag are those of the worst node."),
+      scene.incidents.length > 0 &&
+        eventTable(cluster, { title: "Marked events", rows: scene.incidents }),
     ];
   },
-  paint(page, cluster, answer) {
-    const canvases = [...page.querySelectorAll(".chart canvas")];
-    if (drawn[0]?.canvas !== canvases[0]) {
-      for (const chart of drawn) chart.destroy();
-      drawn = canvases.map((canvas, index) => createChart(canvas, CHARTS[index]));
-    }
-    drawn.forEach((chart, index) => fill(chart, CHARTS[index], answer));
-  },
+  paint: (page, cluster, past) => paintCharts(page, chosenScene(cluster, past)),
   actions: {
-    shard: { reloads: true, change: (select) => { shardId = select.value; } },
+    scope: { change: (select) => { chosen.scope = select.value; } },
+    period: { change: (select) => { chosen.seconds = Number(select.value); } },
   },
 };

@@ -7,7 +7,7 @@
 export function h(tag, attributes, ...children) {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
-    if (isShown(value)) element.setAttribute(name, value === true ? "" : value);
+    if (isShown(value)) setAttribute(element, name, value === true ? "" : value);
   }
   element.append(...flatten(children));
   return element;
@@ -18,6 +18,12 @@ export function update(parent, ...children) {
   const selection = getSelection();
   const selected = selection.isCollapsed ? null : selection.getRangeAt(0);
   updateChildren(parent, h("div", {}, children), selected);
+}
+
+// The content policy forbids the attribute `style`, but allows the style object.
+function setAttribute(element, name, value) {
+  if (name === "style") element.style.cssText = value;
+  else element.setAttribute(name, value);
 }
 
 function isShown(value) {
@@ -75,10 +81,11 @@ function updateNode(node, fresh, selected) {
   }
   if (node.hasAttribute("data-own")) return;
   for (const name of node.getAttributeNames()) {
-    if (!fresh.hasAttribute(name)) node.removeAttribute(name);
+    // Only the user opens and closes a <details>.
+    if (!fresh.hasAttribute(name) && name !== "open") node.removeAttribute(name);
   }
   for (const { name, value } of fresh.attributes) {
-    if (node.getAttribute(name) !== value) node.setAttribute(name, value);
+    if (node.getAttribute(name) !== value) setAttribute(node, name, value);
   }
   updateChildren(node, fresh, selected);
 }

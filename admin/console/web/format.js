@@ -1,4 +1,4 @@
-// Numbers and times as short texts. Sizes use powers of 1000, like the command line.
+// Numbers and times as short texts. As in the tool, sizes use powers of 1000 and times are in UTC.
 
 const exact = new Intl.NumberFormat("en");
 const rounded = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 });
@@ -10,11 +10,16 @@ function scaled(value, units) {
   return `${rounded.format(value)} ${units[step]}`;
 }
 
+export const isKnown = (value) => value !== null && value !== undefined;
+export const atLeast = (text, isPartial) => (isPartial ? `≥ ${text}` : text);
+
 export const count = (value) => exact.format(value);
 export const amount = (value) => compact.format(value);
 export const bytes = (value) => scaled(value, ["B", "kB", "MB", "GB", "TB"]);
 export const micros = (value) => scaled(value, ["µs", "ms", "s"]);
 export const percent = (share) => `${rounded.format(Number((100 * share).toFixed(3)))}%`;
+export const rate = (perSecond) => `${amount(perSecond)}/s`;
+export const cpu = (microsPerSecond) => percent(microsPerSecond / 1e6);
 export const counted = (value, noun) => `${count(value)} ${noun}${value === 1 ? "" : "s"}`;
 
 export function seconds(value) {
@@ -23,12 +28,13 @@ export function seconds(value) {
   return value < 172800 ? `${Math.round(value / 3600)} h` : `${Math.round(value / 86400)} d`;
 }
 
-// The Swedish locale writes local times in the order of ISO 8601.
-export const dateAndTime = (unixMillis) => new Date(unixMillis).toLocaleString("sv");
-export const timeOfDay = (unixMillis) => new Date(unixMillis).toLocaleTimeString("sv");
+export const age = (unixMillis, nowMillis) => seconds(Math.max(0, nowMillis - unixMillis) / 1e3);
 
-export function ranges(list, shown = 4) {
-  const texts = list.map(([first, last]) => (first === last ? first : `${first}-${last}`));
-  const more = texts.length > shown ? ` and ${texts.length - shown} more` : "";
-  return texts.slice(0, shown).join(", ") + more;
+const iso = (unixMillis) => new Date(unixMillis).toISOString();
+export const clock = (unixMillis) => iso(unixMillis).slice(11, 19);
+export const timeOfDay = (unixMillis) => `${clock(unixMillis)} UTC`;
+export const dateAndTime = (millis) => `${iso(millis).slice(0, 10)} ${timeOfDay(millis)}`;
+
+export function ranges(list) {
+  return list.map(([first, last]) => (first === last ? first : `${first}-${last}`)).join(", ");
 }

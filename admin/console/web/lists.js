@@ -1,47 +1,49 @@
-// The views that are tables: events, keys, the slow log and clients.
+// The views of users' data: keys, the slow log and clients.
 
-import { addressBook, get } from "./api.js";
+import { sum, toolCommand } from "./cluster.js";
 import { h } from "./dom.js";
 import * as format from "./format.js";
 import { behindLogin } from "./login.js";
-import { badge, command, note, section, table } from "./widgets.js";
+import { nodeColumn, numberColumn, table, timeColumn } from "./table.js";
+import { badge, bar, command, measuringText, note } from "./widgets.js";
 
-const KEYS_SHOWN = 15;
+const KEYS_SHOWN = 10;
 
-const code = (text) => h("code", {}, text);
-
-function nodeColumn(cluster) {
-  const addressOf = addressBook(cluster);
-  return { title: "Node", cell: (row) => addressOf(row.node ?? "") };
+function codeColumn(title, value) {
+  return { title, kind: "wide", value, cell: (row) => h("code", {}, value(row)) };
 }
 
-function numberColumn(title, field, text) {
-  return { title, number: true, cell: (row) => text(row[field]) };
-}
+const databaseName = (key) => (key.user ? `${key.database} of ${key.user}` : `${key.database}`);
 
-function timeColumn(unixMillis) {
-  return { title: "Time", cell: (row) => h("time", {}, format.dateAndTime(unixMillis(row))) };
-}
-
-export const events = {
-  name: "events",
-  title: "Events",
-  clusterOnly: true,
-  seconds: 5,
-  load: () => get("events"),
-  draw(cluster, answer) {
-    const columns = [
-      timeColumn((one) => one.unix_ms),
-      { title: "Kind", cell: ({ kind }) => badge(kind === "failover" ? "warning" : "info", kind) },
-      { title: "Event", wide: true, cell: (one) => one.text },
-      { title: "Cause", wide: true, cell: (one) => one.cause },
-    ];
-    return table(columns, answer.events, (one) => `${one.unix_ms} ${one.text}`, "No events yet.");
-  },
+const databaseColumn = {
+  title: "Database",
+  labelled: true,
+  value: (key) => databaseName(key) + (key.whole ? " whole" : ""),
+  cell: (key) => [databaseName(key), key.whole && [" ", badge("info", "whole")]],
 };
 
-function databaseOf(key) {
-  return key.user ? `${key.database} of ${key.user}` : String(key.database);
+function keyTable(options, ...footer) {
+  const keyOf = (key) => `${key.node} ${databaseColumn.value(key)} ${key.name}`;
+  return table({ keyOf, firstRows: KEYS_SHOWN, ...options }, footer);
+}
+
+function prefixTable(answer) {
+  const rows = answer.prefixes ?? [];
+  const others = answer.other_prefixes;
+  const total = sum([...rows, others], (one) => one?.bytes);
+  const share = ({ bytes }) => h("div", { class: "share" },
+    bar("Share", bytes, total), h("span", {}, format.percent(bytes / (total || 1))));
+  const columns = [
+    codeColumn("Prefix", (prefix) => prefix.name || "(no prefix)"),
+    databaseColumn,
+    numberColumn("Keys", "keys", format.count),
+    numberColumn("Size", "bytes", format.bytes),
+    { title: "Share", kind: "wide", value: (prefix) => prefix.bytes, cell: share },
+  ];
+  const known = answer.prefixes ? "No keys." : "A primary runs a release that reports no prefixes.";
+  const empty = answer.measured ? known : measuringText(answer);
+  return keyTable({ title: "Memory by prefix", columns, rows, empty }, others?.keys > 0 &&
+    note(`Other prefixes: ${format.counted(others.keys, "key")}, ${format.bytes(others.bytes)}.`));
 }
 
 export const keys = behindLogin({
@@ -49,29 +51,31 @@ export const keys = behindLogin({
   title: "Keys",
   needs: "run SERVERLOAD HOTKEYS and read all keys",
   draw(cluster, answer) {
-    const keyOf = (key) => `${key.node} ${databaseOf(key)} ${key.name}`;
-    const list = (columns, rows, empty) => table(columns, rows.slice(0, KEYS_SHOWN), keyOf, empty);
+    const slot = (key) => (key.whole ? "" : `${key.slot}`);
     const place = [
-      { title: "Key", wide: true, cell: (key) => code(key.name) },
-      { title: "Database", cell: databaseOf },
-      nodeColumn(cluster),
-    ];
-    const hot = [
-      ...place,
-      numberColumn("Requests/s", "requests_per_second", format.amount),
-      numberColumn("CPU", "cpu_micros_per_second", (micros) => format.percent(micros / 1e6)),
-    ];
-    const big = [
-      ...place,
-      { title: "Type", cell: (key) => key.type },
-      numberColumn("Size", "bytes", format.bytes),
+      codeColumn("Key", (key) => key.name),
+      databaseColumn,
+      ...(cluster.standalone
+        ? [] : [{ title: "Slot", labelled: true, value: slot }, nodeColumn(cluster)]),
     ];
     return [
-      section("Hot keys", list(hot, answer.hot,
-        "No key was sampled in the last minute. The cluster is idle, or load-sampling is off.")),
-      section("Big keys", list(big, answer.big, "No key has been measured yet.")),
-      note("The tool lists more keys, and shows what fills the memory:"),
-      command("slotmesh keys --by-prefix"),
+      prefixTable(answer),
+      keyTable({
+        title: "Hot keys",
+        columns: [...place, numberColumn("Requests/s", "requests_per_second", format.amount),
+          numberColumn("CPU", "cpu_micros_per_second", format.cpu)],
+        rows: answer.hot,
+        empty: "No key was sampled in the last minute. The nodes are idle, or load-sampling is off.",
+      }),
+      keyTable({
+        title: "Big keys",
+        columns: [...place, { title: "Type", value: (key) => key.type },
+          numberColumn("Size", "bytes", format.bytes)],
+        rows: answer.measured ? answer.big : [],
+        empty: answer.measured ? "No keys." : measuringText(answer),
+      }),
+      note("The tool lists more keys, and longer prefixes:"),
+      command(toolCommand(cluster, ["keys", "--by-prefix", "--depth", "2"])),
     ];
   },
 });
@@ -80,21 +84,20 @@ export const slowLog = behindLogin({
   name: "slowlog",
   title: "Slow log",
   needs: "run SLOWLOG GET",
-  draw(cluster, answer) {
-    const columns = [
+  draw: (cluster, answer) => table({
+    title: "Slow commands",
+    columns: [
       timeColumn((one) => one.unix_seconds * 1e3),
       numberColumn("Took", "micros", format.micros),
-      { title: "Command", wide: true, cell: (one) => code(one.words.join(" ")) },
-      { title: "Client", cell: (one) => one.client_name || one.client },
+      codeColumn("Command", (one) => one.words.join(" ")),
+      { title: "Client", labelled: true, value: (one) => one.client_name || one.client },
       nodeColumn(cluster),
-    ];
-    const keyOf = (one) => `${one.node} ${one.unix_seconds} ${one.micros}`;
-    return [
-      table(columns, answer.entries, keyOf, "No command was slow."),
-      answer.total > answer.entries.length &&
-        note(`These are the latest of ${format.count(answer.total)} entries.`),
-    ];
-  },
+    ],
+    rows: answer.entries,
+    keyOf: (one) => `${one.node} ${one.unix_seconds} ${one.micros}`,
+    empty: "No command was slow.",
+  }, answer.total > answer.entries.length &&
+    note(`These are the latest of ${format.count(answer.total)} entries.`)),
 });
 
 export const clients = behindLogin({
@@ -102,20 +105,34 @@ export const clients = behindLogin({
   title: "Clients",
   needs: "run CLIENT LIST",
   draw(cluster, answer) {
-    const columns = [
-      { title: "Client", wide: true, cell: (one) => [code(one.address), ` ${one.name}`] },
-      { title: "User", cell: (one) => one.user },
-      nodeColumn(cluster),
-      { title: "Last command", cell: (one) => one.command },
-      numberColumn("Idle", "idle_seconds", format.seconds),
-      numberColumn("Commands", "commands", format.amount),
-      numberColumn("Memory", "memory_bytes", format.bytes),
-    ];
-    const list = (rows) => table(columns, rows, (one) => `${one.node} ${one.id}`, "No client.");
+    const keyOf = (one) => `${one.node} ${one.id}`;
+    const listed = [...answer.by_commands, ...answer.by_memory];
+    const all = [...new Map(listed.map((one) => [keyOf(one), one])).values()];
+    const list = (title, rows, who) => table({
+      title,
+      columns: [
+        codeColumn("Client", (one) => `${one.address} ${one.name}`),
+        { labelled: true, ...who },
+        nodeColumn(cluster),
+        { title: "Last command", labelled: true, value: (one) => one.command },
+        numberColumn("Idle", "idle_seconds", format.seconds),
+        numberColumn("Commands", "commands", format.amount),
+        numberColumn("Memory", "memory_bytes", format.bytes),
+      ],
+      rows,
+      keyOf,
+      empty: "No application is connected.",
+    });
+    const links = all.filter((one) => one.internal);
+    const own = answer.internal_total > 0
+      ? `, of which the cluster itself uses ${format.count(answer.internal_total)}` : "";
     return [
-      note(`${format.counted(answer.total, "connection")} in all.`),
-      section("Most memory", list(answer.by_memory)),
-      section("Most commands", list(answer.by_commands)),
+      list("Applications", all.filter((one) => !one.internal),
+        { title: "User", value: (one) => one.user }),
+      note(`${format.counted(answer.total, "connection")} in all${own}.`,
+        answer.total > all.length && " Those with the most commands or memory are listed."),
+      links.length > 0 && h("details", {}, h("summary", {}, "The cluster's own links"),
+        list("Links", links, { title: "Link", value: (one) => one.link })),
     ];
   },
 });

@@ -1,26 +1,36 @@
 // The console's frame: chooses the view, polls the node, and routes the user's input.
 //
-// A view is an object:
-//   name, title                 Its place in the URL, and in the navigation.
-//   clusterOnly                 True if a standalone node has no such view.
-//   load(cluster), seconds      Optional. Fetches the view's own data, at this interval.
-//   draw(cluster, data)         Returns its elements.
-//   paint(page, cluster, data)  Optional. Draws on its canvases.
-//   actions                     For each data-action, handlers by event type. After a handler the
-//                               view is drawn again, and with `reloads` it is also loaded again.
+// The URL ends with #NAME or #NAME/ID. A view is an object, which needs a name and draw():
+//   name, title                     Its place in the URL, and in the navigation.
+//   parent, heading(cluster, id)    Replace the title of a page below another view.
+//   clusterOnly                     True if a standalone node has no such view.
+//   load(), seconds                 Fetches the view's own data, at this interval.
+//   isPending(data)                 True if better data is due soon.
+//   drawsAtOnce                     True if draw() accepts null until the data has arrived.
+//   controls(cluster, data)         Returns the elements beside the heading.
+//   draw(cluster, data, id)         Returns its elements.
+//   paint(page, cluster, data, id)  Draws on its canvases.
+//   actions                         For each data-action, handlers by event type. After a handler
+//                                   the view is drawn again, and with `reloads` also loaded again.
 
-import { Refusal, get, membersOf } from "./api.js";
+import { Refusal, get } from "./api.js";
 import { charts } from "./charts.js";
+import { findMember } from "./cluster.js";
 import { h, update } from "./dom.js";
+import { events } from "./events.js";
 import * as format from "./format.js";
-import { clients, events, keys, slowLog } from "./lists.js";
+import { clients, keys, slowLog } from "./lists.js";
+import { node, nodes } from "./nodes.js";
 import { overview } from "./overview.js";
+import { darkMode, releasePlots } from "./plot.js";
 import { slots } from "./slots.js";
+import { tableActions } from "./table.js";
 import { badge, copyCommand, note } from "./widgets.js";
 
-const VIEWS = [overview, slots, charts, events, keys, slowLog, clients];
+const VIEWS = [overview, nodes, node, slots, charts, events, keys, slowLog, clients];
 const CLUSTER_SECONDS = 2;
-const SHARED_ACTIONS = { copy: { click: copyCommand } };
+const PENDING_SECONDS = 2;
+const SHARED_ACTIONS = { ...tableActions, copy: { click: copyCommand } };
 
 // Loads a value again and again while the page is visible, and keeps the last one after a failure.
 class Poll {
@@ -30,9 +40,8 @@ class Poll {
   #timer = null;
   #round = 0;
 
-  constructor(load, seconds) {
-    this.load = load;
-    this.seconds = seconds;
+  constructor({ load, seconds, isPending }) {
+    Object.assign(this, { load, seconds, isPending });
   }
 
   async start() {
@@ -42,7 +51,8 @@ class Poll {
       (value) => ({ value, failure: null, loadedAt: Date.now() }), (failure) => ({ failure }));
     if (round !== this.#round) return;
     Object.assign(this, result);
-    if (!document.hidden) this.#timer = setTimeout(() => this.start(), this.seconds * 1e3);
+    const seconds = result.value && this.isPending?.(result.value) ? PENDING_SECONDS : this.seconds;
+    if (!document.hidden) this.#timer = setTimeout(() => this.start(), seconds * 1e3);
     draw();
   }
 
@@ -53,7 +63,7 @@ class Poll {
 }
 
 const page = document.querySelector("main");
-const clusterPoll = new Poll(() => get("cluster"), CLUSTER_SECONDS);
+const clusterPoll = new Poll({ load: () => get("cluster"), seconds: CLUSTER_SECONDS });
 let shown = { view: null, poll: null };
 
 function health(cluster) {
@@ -71,38 +81,47 @@ function failureNotice(poll) {
   return h("p", { "class": "notice error", "role": "alert", "data-key": "failure" }, cause + age);
 }
 
-function drawFrame(cluster, views) {
+function drawFrame(cluster, views, heading) {
   const [tone, state] = health(cluster);
-  document.title = `${shown.view.title}: slotmesh, ${state}`;
+  const myself = findMember(cluster, cluster.myself);
+  const name = cluster.name || myself?.address || location.host;
+  const current = shown.view.parent ?? shown.view;
+  document.title = `${name}, ${state} · ${heading} · slotmesh`;
+  update(document.querySelector("#name"), name);
   update(document.querySelector("#health"), badge(tone, state));
-  update(document.querySelector("nav"), views.map((view) => h("a",
-    { "href": `#${view.name}`, "aria-current": view === shown.view && "page" }, view.title)));
-  const myself = membersOf(cluster).find((member) => member.id === cluster.myself);
+  update(document.querySelector("nav"), views.filter((view) => !view.parent).map((view) => h("a",
+    { "href": `#${view.name}`, "aria-current": view === current && "page" }, view.title)));
   const version = myself?.version ? `, slotmesh ${myself.version}` : "";
-  update(document.querySelector("footer"), myself && `As seen by ${myself.address}${version}. `,
+  update(document.querySelector("footer"),
+    myself && `As seen by ${myself.address} at ${format.timeOfDay(cluster.now_unix_ms)}${version}. `,
     h("a", { href: "metrics" }, "Metrics"));
 }
 
 function enter(view) {
   shown.poll?.stop();
-  shown = { view, poll: view.load && new Poll(() => view.load(clusterPoll.value), view.seconds) };
+  shown = { view, poll: view.load && new Poll(view) };
   shown.poll?.start();
 }
 
 function draw() {
   const cluster = clusterPoll.value;
   if (cluster === null) return update(page, h("h1", {}, "slotmesh"), failureNotice(clusterPoll));
+  const [name, id = ""] = location.hash.slice(1).split("/");
   const views = VIEWS.filter((view) => !(view.clusterOnly && cluster.standalone));
-  const view = views.find((one) => `#${one.name}` === location.hash) ?? overview;
+  const view = views.find((one) => one.name === name) ?? overview;
   if (view !== shown.view) enter(view);
   const data = shown.poll?.value;
-  drawFrame(cluster, views);
+  const waits = data === null && !view.drawsAtOnce;
+  const heading = view.title ?? view.heading(cluster, id);
+  drawFrame(cluster, views, heading);
   update(page,
-    h("h1", {}, view.title),
+    h("div", { "class": "heading", "data-key": `heading ${view.name}` },
+      h("h1", {}, heading), !waits && view.controls?.(cluster, data)),
     failureNotice(clusterPoll) ?? failureNotice(shown.poll),
-    h("div", { "data-key": view.name, "aria-busy": String(data === null) },
-      data === null ? note("Loading…") : view.draw(cluster, data)));
-  if (data !== null) view.paint?.(page, cluster, data);
+    h("div", { "data-key": view.name, "aria-busy": String(waits) },
+      waits ? note("Loading…") : view.draw(cluster, data, id)));
+  releasePlots();
+  if (data !== null) view.paint?.(page, cluster, data, id);
 }
 
 function onInput(event) {
@@ -114,8 +133,12 @@ function onInput(event) {
   draw();
 }
 
-for (const type of ["click", "change", "keydown", "submit"]) page.addEventListener(type, onInput);
-addEventListener("hashchange", draw);
+for (const type of ["click", "change", "input", "submit"]) page.addEventListener(type, onInput);
+addEventListener("hashchange", () => {
+  draw();
+  scrollTo(0, 0);
+});
+darkMode.addEventListener("change", draw);
 document.addEventListener("visibilitychange", () => {
   if (document.hidden) return;
   clusterPoll.start();

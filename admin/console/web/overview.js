@@ -1,141 +1,132 @@
-// The first view: totals, findings, moves, shards and backups.
+// The first view: totals, findings, the last hour, moves, shards, the latest events and backups.
 
-import { addressBook, membersOf } from "./api.js";
+import { MAIN_MEASURES, chartCards, loadPast, paintCharts, sceneOf } from "./charts.js";
+import { isOnline, membersOf, shardName, slotCount, sum, toolCommand } from "./cluster.js";
 import { h } from "./dom.js";
+import { eventTable } from "./events.js";
+import { findingsSection } from "./findings.js";
 import * as format from "./format.js";
-import { badge, bar, command, note, section, table } from "./widgets.js";
+import { memberList, shardCard } from "./shard_card.js";
+import { numberColumn, table } from "./table.js";
+import { badge, bar, command, note, section, tile } from "./widgets.js";
 
-const HEALTH_TONES = { online: "ok", joining: "info", suspected: "warning" };
+const SLOT_COUNT = 16384;
+const EVENTS_SHOWN = 5;
 
-function sum(members, field) {
-  return members.reduce((total, member) => total + (member[field] ?? 0), 0);
+function slotsTile(cluster) {
+  const served = format.count(cluster.served_slots);
+  if (cluster.served_slots === SLOT_COUNT) return tile("Slots served", served, "all slots");
+  const lacking = SLOT_COUNT - sum(cluster.shards.filter((shard) => !shard.down), slotCount);
+  const reasons = [
+    lacking > 0 && `${format.count(lacking)} lack a primary`,
+    !cluster.serves && "clients get CLUSTERDOWN",
+  ];
+  return tile("Slots served", served, reasons.filter(Boolean).join(", "), "error");
+}
+
+function nodesTile(cluster, members) {
+  const away = members.filter((member) => !isOnline(member));
+  const value = `${members.length - away.length} of ${members.length}`;
+  if (away.length === 0) {
+    return tile("Nodes online", value, format.counted(cluster.shards.length, "shard"));
+  }
+  const states = [...new Set(away.map((member) => member.health))];
+  const counts = states.map((state) => `${sum(away, (one) => one.health === state)} ${state}`);
+  return tile("Nodes online", value, counts.join(", "),
+    states.includes("failed") || !cluster.serves ? "error" : "warning");
+}
+
+// The sum of the members that report now. It is a lower bound while another is silent.
+function totalTile(name, members, field, text, detail) {
+  const known = members.filter((member) => isOnline(member) && format.isKnown(member[field]));
+  const silent = members.length - known.length;
+  const total = text(sum(known, (member) => member[field]));
+  if (silent === 0) return tile(name, total, detail);
+  return tile(name, known.length > 0 ? format.atLeast(total, true) : null,
+    `${format.counted(silent, "node")} unknown`, "warning");
 }
 
 function tiles(cluster) {
   const members = membersOf(cluster);
-  const online = members.filter((member) => member.health === "online");
   const holders = cluster.shards.flatMap((shard) => shard.members.slice(0, 1));
-  const tile = (name, value) => h("div", {}, h("dt", {}, name), h("dd", {}, value));
+  const [ofHolders, ofAll] = cluster.standalone ? [] : ["on primaries", "on all nodes"];
   return h("dl", { class: "tiles" },
-    !cluster.standalone && [
-      tile("Nodes online", `${online.length} of ${members.length}`),
-      tile("Slots assigned", format.count(cluster.assigned_slots)),
-    ],
-    tile("Keys", format.amount(sum(holders, "keys"))),
-    tile("Memory", format.bytes(sum(holders, "memory_bytes"))),
-    tile("Commands/s", format.amount(sum(online, "commands_per_second"))),
-    tile("Clients", format.amount(sum(online, "clients"))));
-}
-
-function finding(one) {
-  return h("li", { class: `card finding ${one.severity}`, "data-key": one.state },
-    h("p", {}, badge(one.severity, one.severity), " ", h("strong", {}, one.state)),
-    h("p", {}, `${one.text}. ${one.consequence}`),
-    one.advice && h("p", {}, one.advice.replace(/\.?$/, one.command ? ":" : ".")),
-    one.command && command(one.command));
+    !cluster.standalone && [slotsTile(cluster), nodesTile(cluster, members)],
+    totalTile("Keys", holders, "keys", format.amount, ofHolders),
+    totalTile("Memory", holders, "memory_bytes", format.bytes, ofHolders),
+    totalTile("Commands/s", members, "commands_per_second", format.amount, ofAll),
+    totalTile("Clients", members, "clients", format.amount, ofAll));
 }
 
 function moves(cluster) {
-  const addressOf = addressBook(cluster);
+  const names = new Map(cluster.shards.map((shard) => [shard.id, shardName(shard)]));
+  const total = (move) => Math.max(move.keys, move.keys_total);
   const progress = (move) => [
     bar("Keys copied", move.keys, move.keys_total),
-    `${format.count(move.keys)} of ${format.counted(Math.max(move.keys, move.keys_total), "key")}`,
+    `${format.count(move.keys)} of ${format.counted(total(move), "key")}`,
     move.stalled && [" ", badge("warning", "stalled")],
   ];
+  const share = (move) => move.keys / (total(move) || 1);
   const columns = [
-    { title: "What", wide: true, cell: (move) => move.cargo },
-    { title: "From", cell: (move) => addressOf(move.from) },
-    { title: "To", cell: (move) => addressOf(move.to) },
-    { title: "Progress", wide: true, cell: progress },
-    { title: "Sent", number: true, cell: (move) => format.bytes(move.bytes) },
-    { title: "Time", number: true, cell: (move) => format.seconds(move.seconds) },
+    { title: "What", kind: "wide", value: (move) => move.cargo },
+    { title: "From", labelled: true, value: (move) => names.get(move.from) },
+    { title: "To", labelled: true, value: (move) => names.get(move.to) },
+    { title: "Progress", kind: "wide", value: share, cell: progress },
+    numberColumn("Sent", "bytes", format.bytes),
+    numberColumn("Time", "seconds", format.seconds),
   ];
-  return section("Moves", cluster.activity && note(`Running: ${cluster.activity}.`),
-    table(columns, cluster.moves, (move) => move.id, "No slots are moving right now."));
+  const empty = "No slots are moving right now.";
+  return table({ title: "Moves", columns, rows: cluster.moves, keyOf: (move) => move.id, empty },
+    cluster.activity && note(`Running: ${cluster.activity}.`));
 }
 
-function usage(member) {
-  if (member.keys === undefined) return null;
-  const limit = member.maxmemory_bytes > 0 ? ` of ${format.bytes(member.maxmemory_bytes)}` : "";
-  return [
-    format.counted(member.keys, "key"),
-    `${format.bytes(member.memory_bytes)}${limit}`,
-    `${format.amount(member.commands_per_second)} commands/s`,
-  ];
-}
-
-function lag(member) {
-  if (member.role !== "replica" || !member.link) return null;
-  if (member.link !== "up") return badge("warning", `link ${member.link}`);
-  return member.lag_bytes !== undefined && `lag ${format.bytes(member.lag_bytes)}`;
-}
-
-function memberItem(cluster, member) {
-  const facts = [
-    member.role,
-    member.hostname,
-    member.zone && `zone ${member.zone}`,
-    member.id === cluster.leader ? "ledger leader" : member.voter && "voter",
-    lag(member),
-    member.id === cluster.myself && "this node",
-  ];
-  const line = (parts) => h("p", { class: "facts" },
-    parts.filter(Boolean).map((part) => h("span", {}, part)));
-  const used = member.role !== "replica" || cluster.standalone ? usage(member) : null;
-  return h("li", { "data-key": member.id },
-    h("p", { class: "spread" }, h("code", { title: member.id }, member.address),
-      badge(HEALTH_TONES[member.health] ?? "error", member.health)),
-    line(facts),
-    used && line(used),
-    used && member.maxmemory_bytes > 0 &&
-      bar("Memory in use", member.memory_bytes, member.maxmemory_bytes));
-}
-
-function shardTitle(shard) {
-  const parts = [
-    shard.ranges.length > 0 && `Slots ${format.ranges(shard.ranges)}`,
-    shard.databases.length > 0 && format.counted(shard.databases.length, "whole database"),
-  ];
-  return parts.filter(Boolean).join("; ") || "No slots";
-}
-
+// Shards in trouble come first, so that a large cluster does not hide them.
 function shards(cluster) {
-  const card = (key, title, members) => h("li", { class: "card shard", "data-key": key },
-    h("h3", {}, title), h("ul", {}, members.map((member) => memberItem(cluster, member))));
-  const cards = cluster.shards.map(
-    (one) => card(one.id, cluster.standalone ? "Standalone" : shardTitle(one), one.members));
-  if (cluster.other_members.length > 0) {
-    cards.push(card("others", "Outside the shards", cluster.other_members));
-  }
-  return section(cluster.standalone ? "Node" : "Shards", h("ul", { class: "cards" }, cards));
+  const trouble = (shard) => (shard.down ? 2 : Number(!shard.members.every(isOnline)));
+  const ordered = [...cluster.shards].sort((a, b) => trouble(b) - trouble(a));
+  return section(cluster.standalone ? "Node" : "Shards", h("ul", { class: "cards" },
+    ordered.map((shard) => shardCard(cluster, shard)),
+    cluster.other_members.length > 0 && h("li", { class: "card shard" },
+      h("h3", {}, "Outside the shards"), memberList(cluster, cluster.other_members))));
 }
 
 function backups(cluster) {
   const list = [note("This command lists the restorable moments, and the full backups too:"),
     command("slotmesh backup list REPOSITORY")];
   if (cluster.backup_age_seconds === null) {
-    return section("Backups", note("No continuous backup is running. This command starts one:"),
-      command("slotmesh backup start --to REPOSITORY"), list);
+    return [h("p", {}, "No continuous backup is running. This command starts one:"),
+      command(toolCommand(cluster, ["backup", "start", "--to", "REPOSITORY"])), list];
   }
   const failing = membersOf(cluster).filter((member) => member.backup_failing);
-  return section("Backups",
+  return [
     h("p", {}, `The last restorable moment is ${format.seconds(cluster.backup_age_seconds)} old.`),
     failing.length > 0 && h("p", { class: "notice warning" },
       `Uploads fail on ${failing.map((member) => member.address).join(", ")}.`),
-    list);
+    list,
+  ];
 }
+
+const isNote = (finding) => finding.severity === "info";
 
 export const overview = {
   name: "overview",
   title: "Overview",
-  draw: (cluster) => [
+  seconds: 10,
+  load: loadPast,
+  drawsAtOnce: true,
+  draw: (cluster, past) => [
     cluster.remembered && h("p", { class: "notice warning" },
       "This node has not reached its cluster. It shows the layout from its own files."),
     tiles(cluster),
-    cluster.findings.length > 0 &&
-      section("Findings", h("ul", { class: "stack" }, cluster.findings.map(finding))),
+    findingsSection("Findings", cluster, cluster.findings.filter((one) => !isNote(one))),
+    section("Last hour", past ? chartCards(sceneOf(cluster, past, "shards"), MAIN_MEASURES)
+      : h("p", { class: "card note placeholder" }, "Loading…")),
     (cluster.moves.length > 0 || cluster.activity) && moves(cluster),
     shards(cluster),
-    backups(cluster),
+    past && !cluster.standalone &&
+      eventTable(cluster, { title: "Latest events", rows: past.events, firstRows: EVENTS_SHOWN }),
+    findingsSection("Notes", cluster, cluster.findings.filter(isNote)),
+    section("Backups", h("div", { class: "card" }, backups(cluster))),
   ],
+  paint: (page, cluster, past) => paintCharts(page, sceneOf(cluster, past, "shards")),
 };

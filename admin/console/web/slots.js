@@ -1,127 +1,127 @@
-// The view of the slots: a heat map, each shard's share and the heaviest slots.
+// The view of the slots: a bar for each shard, which names its heavy slots and whole databases.
 
 import { get } from "./api.js";
+import { primaryOf, seriesColour, shardName, sum, toolCommand } from "./cluster.js";
 import { h } from "./dom.js";
 import * as format from "./format.js";
-import { PIXELS, SLOT_COUNT, paint, slotAfterKey, slotAtPointer } from "./heat_map.js";
-import { bar, choice, command, missingMembers, note, section, table } from "./widgets.js";
+import { holdings } from "./shard_card.js";
+import { nodeColumn, numberColumn, table } from "./table.js";
+import {
+  choice, command, facts, measuringText, missingMembers, nodeLink, note, section, swatch, unknown,
+} from "./widgets.js";
 
 const MEASURES = {
-  bytes: { label: "Bytes", text: format.bytes, rebalanceBy: "memory" },
-  cores: { label: "CPU", text: (cores) => `${format.percent(cores)} CPU`, rebalanceBy: "cpu" },
-  requests: { label: "Requests", text: (rate) => `${format.amount(rate)}/s` },
-  keys: { label: "Keys", text: (keys) => format.counted(keys, "key") },
+  bytes: { label: "Memory", text: format.bytes, rebalanceBy: "memory" },
+  cpuMicros: { label: "CPU", text: format.cpu, rebalanceBy: "cpu" },
+  requests: { label: "Requests", text: format.rate },
+  keys: { label: "Keys", text: format.count },
 };
 const HEAVIEST_SHOWN = 10;
-// The scale ends at this quantile of the used slots, so that one huge slot does not darken all
-// others. A slot that is MARKED_RATIO times as heavy gets a ring.
-const SCALE_QUANTILE = 0.99;
-const MARKED_RATIO = 4;
+// A bar names up to NAMED_MAX slots that have HEAVY_SHARE of it, and as many whole databases.
+const HEAVY_SHARE = 0.02;
+const NAMED_MAX = 5;
 
 let measure = "bytes";
-let chosen = null;
-let surveyed = null; // draw() makes it, and paint() follows each draw().
 
+// `loads` is indexed by slot, and lacks those that are empty and idle.
 async function load() {
   const answer = await get("slots");
   const loads = [];
   for (let at = 0; at < answer.slots.length; at += answer.columns.length) {
     const [slot, keys, bytes, millirequests, cpuNanos] = answer.slots.slice(at, at + 5);
-    loads.push({ slot, keys, bytes, requests: millirequests / 1e3, cores: cpuNanos / 1e9 });
+    loads[slot] = { keys, bytes, requests: millirequests / 1e3, cpuMicros: cpuNanos / 1e3 };
   }
   return { ...answer, loads };
 }
 
-// Joins the loads with the layout, for the chosen measure.
-function survey(cluster, answer) {
-  const owners = [];
-  const names = new Map();
-  for (const shard of cluster.shards) {
-    for (const [first, last] of shard.ranges) {
-      for (let slot = first; slot <= last; slot++) owners[slot] = shard;
-    }
-    for (const { slot, name } of shard.databases) {
-      owners[slot] = shard;
-      names.set(slot, name);
+const heavierFirst = (a, b) => b[measure] - a[measure];
+
+// Returns the shard's slots and databases as `parts`, and their `total` in the chosen measure. If
+// that is unknown, `gap` says why.
+function weigh(shard, answer) {
+  const node = primaryOf(shard)?.id;
+  if (!answer.answered.includes(node)) return { parts: [], gap: "Its primary does not answer" };
+  if (shard.down) return { parts: [], gap: "Its primary does not serve" };
+  const unknowns = {
+    ...(answer.unmeasured.includes(node) && { bytes: null }),
+    ...(!answer.samples_requests && { requests: null, cpuMicros: null }),
+  };
+  if (measure in unknowns) {
+    return { parts: [], gap: measure === "bytes" ? "Measuring…" : "load-sampling is off" };
+  }
+  const idle = { keys: 0, bytes: 0, requests: 0, cpuMicros: 0 };
+  const part = (slot, name, whole) => (
+    { slot, name, whole, node, ...(answer.loads[slot] ?? idle), ...unknowns });
+  const parts = shard.databases.map(({ slot, name }) => part(slot, `Whole ${name}`, true));
+  for (const [first, last] of shard.ranges) {
+    for (let slot = first; slot <= last; slot++) {
+      if (answer.loads[slot]) parts.push(part(slot, `Slot ${slot}`, false));
     }
   }
-  const values = new Float64Array(SLOT_COUNT);
-  const totals = new Map(cluster.shards.map((shard) => [shard, 0]));
-  for (const one of answer.loads) {
-    if (one.slot < SLOT_COUNT) values[one.slot] = one[measure];
-    const owner = owners[one.slot];
-    if (owner) totals.set(owner, totals.get(owner) + one[measure]);
-  }
-  const heaviest = answer.loads.filter((one) => one[measure] > 0)
-    .sort((a, b) => b[measure] - a[measure]).slice(0, HEAVIEST_SHOWN);
-  const used = values.filter((value) => value > 0).sort();
-  const max = used[Math.floor(SCALE_QUANTILE * used.length)] ?? 0;
-  const marked = heaviest.map((one) => one.slot).filter((one) => values[one] > MARKED_RATIO * max);
-  return { owners, names, values, totals, heaviest, marked, max };
+  return { parts: parts.sort(heavierFirst), total: sum(parts, (one) => one[measure]) };
 }
 
-function primaryOf(shard) {
-  return shard?.members[0]?.address ?? "no node";
+function segmentsOf({ parts, total }) {
+  const named = [
+    ...parts.filter((one) => one.whole).slice(0, NAMED_MAX),
+    ...parts.filter((one) => !one.whole && one[measure] > HEAVY_SHARE * total).slice(0, NAMED_MAX),
+  ].sort(heavierFirst);
+  const rest = parts.filter((one) => !named.includes(one) && one[measure] > 0);
+  const segments = named.map((one) => ({ name: one.name, value: one[measure], kind: "named" }));
+  if (rest.length === 0) return segments;
+  const name = rest.some((one) => one.whole) ? `${format.count(rest.length)} others`
+    : format.counted(rest.length, named.length > 0 ? "other slot" : "slot");
+  return [...segments, { name, value: sum(rest, (one) => one[measure]), kind: "rest" }];
 }
 
-function chosenText(answer, { owners, names }) {
-  if (chosen === null) return "Choose a slot with a click or the arrow keys.";
-  const one = answer.loads.find((candidate) => candidate.slot === chosen);
-  const facts = Object.entries(MEASURES).map(([name, { text }]) => text(one?.[name] ?? 0));
-  const what = names.get(chosen) ?? `Slot ${chosen}`;
-  return `${what} on ${primaryOf(owners[chosen])}: ${facts.join(", ")}.`;
-}
-
-function heatMap(answer) {
+// All bars share one scale. The line below a bar repeats its names, which a thin segment hides.
+function stackedBar(weight, max) {
   const { text } = MEASURES[measure];
-  return section("Heat map",
-    h("canvas", {
-      "class": "heat-map",
-      "data-own": true,
-      "data-action": "point",
-      "width": PIXELS,
-      "height": PIXELS,
-      "tabindex": 0,
-      "role": "application",
-      "aria-label": "Heat map of the slots. The arrow keys choose a slot.",
-    }),
-    h("p", { class: "legend" },
-      "0", h("span", { class: "scale" }), `${text(surveyed.max)} or more`),
-    h("p", { id: "chosen-slot", role: "status" }, chosenText(answer, surveyed)),
-    note("Each row has 128 slots. White lines separate the shards, and red rings mark outliers. ",
-      accuracy(answer)));
-}
-
-function accuracy(answer) {
-  if (measure === "keys") return "";
-  if (measure !== "bytes") return answer.samples_requests ? "" : "load-sampling is off.";
-  if (answer.measured_seconds_ago === null) return "Sizes are estimates until they are measured.";
-  return `Sizes were measured up to ${format.seconds(answer.measured_seconds_ago)} ago.`;
-}
-
-function shares({ totals }) {
-  const { label, text, rebalanceBy } = MEASURES[measure];
-  const rows = [...totals].sort((a, b) => b[1] - a[1]);
-  const columns = [
-    { title: "Primary", cell: ([shard]) => primaryOf(shard) },
-    { title: label, number: true, cell: ([, total]) => text(total) },
-    { title: "Share", wide: true, cell: ([, total]) => bar("Share", total, rows[0][1]) },
+  const segments = segmentsOf(weight);
+  const box = ({ name, value, kind }) => value > 0 && h("div", {
+    "class": `segment ${kind}`,
+    "data-key": name,
+    "title": `${name}: ${text(value)}`,
+    "style": `width: ${100 * value / max}%`,
+  }, h("span", {}, name), h("strong", {}, text(value)));
+  return [
+    h("div", { "class": "track", "aria-hidden": "true" }, segments.map(box)),
+    facts(...segments.map(({ name, value }) => [`${name} `, h("strong", {}, text(value))])),
   ];
-  return section("By shard", table(columns, rows, ([shard]) => shard.id, "There is no shard."),
-    rebalanceBy && rows.length > 1 && command(`slotmesh rebalance --by ${rebalanceBy} --dry-run`));
 }
 
-function heaviestSlots({ heaviest, owners, names }) {
-  const { label, text } = MEASURES[measure];
-  const button = ({ slot }) => h("button",
-    { "type": "button", "class": "link", "data-action": "choose", "value": slot },
-    names.get(slot) ?? `Slot ${slot}`);
-  const columns = [
-    { title: "Slot", cell: button },
-    { title: "Primary", cell: (one) => primaryOf(owners[one.slot]) },
-    { title: label, number: true, cell: (one) => text(one[measure]) },
-  ];
-  return section("Heaviest", table(columns, heaviest, (one) => one.slot, "All slots are at zero."));
+function shardBars(weights) {
+  const max = Math.max(...weights.map((one) => one.total ?? 0));
+  const all = weights.some((one) => one.gap) ? 0 : sum(weights, (one) => one.total);
+  return h("ul", { class: "card bars" }, weights.map((weight) => {
+    const { shard, colour, total, gap } = weight;
+    return h("li", { "data-key": shard.id, "style": `--series: var(${colour})` },
+      h("div", {},
+        h("h3", {}, swatch(colour),
+          primaryOf(shard) ? nodeLink(primaryOf(shard)) : shardName(shard)),
+        h("p", {}, h("strong", { class: "latest" }, gap ? unknown() : MEASURES[measure].text(total)),
+          all > 0 && h("span", { class: "note" }, ` ${format.percent(total / all)}`)),
+        facts(holdings(shard))),
+      h("div", {}, gap ? h("p", { class: "track gap" }, gap) : stackedBar(weight, max)));
+  }));
+}
+
+// Estimated sizes would rank the wrong slots, so the list waits for the measurement.
+function heaviest(cluster, answer, weights) {
+  const waits = measure === "bytes" && !answer.measured;
+  return table({
+    title: "Heaviest",
+    columns: [
+      { title: "Slot", value: (one) => one.name },
+      nodeColumn(cluster),
+      ...Object.entries(MEASURES).map(([name, { label, text }]) => numberColumn(label, name, text)),
+    ],
+    rows: waits ? [] : weights.flatMap((weight) => weight.parts).sort(heavierFirst),
+    keyOf: (one) => one.slot,
+    empty: waits ? measuringText(answer) : "No slot has a known load.",
+    firstRows: HEAVIEST_SHOWN,
+  }, answer.measured && format.isKnown(answer.measured_seconds_ago) &&
+    note(`Sizes were measured up to ${format.seconds(answer.measured_seconds_ago)} ago.`));
 }
 
 export const slots = {
@@ -130,28 +130,23 @@ export const slots = {
   clusterOnly: true,
   seconds: 8,
   load,
+  isPending: (answer) => !answer.measured,
+  controls: () => choice("Show", "measure",
+    Object.entries(MEASURES).map(([name, { label }]) => [name, label]), measure),
   draw(cluster, answer) {
-    surveyed = survey(cluster, answer);
-    const options = Object.entries(MEASURES).map(([name, { label }]) => [name, label]);
+    const { label, rebalanceBy } = MEASURES[measure];
+    const weights = cluster.shards
+      .map((shard, index) => ({ shard, colour: seriesColour(index), ...weigh(shard, answer) }))
+      .sort((a, b) => Boolean(b.gap) - Boolean(a.gap) || (b.total ?? 0) - (a.total ?? 0));
+    const mayRebalance = cluster.serves && weights.length > 1 && !weights.some((one) => one.gap);
     return [
       missingMembers(cluster, answer),
-      choice("Show", "measure", options, measure),
-      h("div", { class: "columns" },
-        heatMap(answer), h("div", {}, shares(surveyed), heaviestSlots(surveyed))),
+      section(`${label} by shard`, shardBars(weights), rebalanceBy && mayRebalance && [
+        note("This command shows the moves that would even out the shards:"),
+        command(toolCommand(cluster, ["rebalance", "--by", rebalanceBy, "--dry-run"])),
+      ]),
+      heaviest(cluster, answer, weights),
     ];
   },
-  paint: (page) => paint(page.querySelector(".heat-map"), { ...surveyed, chosen }),
-  actions: {
-    measure: { change: (select) => { measure = select.value; } },
-    choose: { click: (button) => { chosen = Number(button.value); } },
-    point: {
-      click: (canvas, event) => { chosen = slotAtPointer(canvas, event); },
-      keydown(canvas, event) {
-        const slot = slotAfterKey(chosen ?? 0, event.key);
-        if (slot === null) return;
-        event.preventDefault();
-        chosen = slot;
-      },
-    },
-  },
+  actions: { measure: { change: (select) => { measure = select.value; } } },
 };

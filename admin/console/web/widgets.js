@@ -1,17 +1,19 @@
 // The pieces that several views show.
 
-import { membersOf } from "./api.js";
+import { membersOf } from "./cluster.js";
 import { h } from "./dom.js";
+import * as format from "./format.js";
 
 export function section(title, ...content) {
-  return h("section", { "data-key": title }, h("h2", {}, title), content);
+  return h("section", { "data-key": title },
+    h("div", { class: "heading" }, h("h2", {}, title)), content);
 }
 
 export function note(...content) {
   return h("p", { class: "note" }, content);
 }
 
-// `tone` is ok, info, warning or error.
+// `tone` is plain, ok, info, warning or error.
 export function badge(tone, text) {
   return h("span", { class: `badge ${tone}` }, text);
 }
@@ -20,15 +22,37 @@ export function bar(label, value, max) {
   return h("progress", { "aria-label": label, value: Math.min(value, max), max: max || 1 });
 }
 
-// A column is { title, cell(row), number, wide }. On a phone, each row becomes a small grid in
-// which a wide cell takes a whole line.
-export function table(columns, rows, keyOf, emptyText) {
-  if (rows.length === 0) return note(emptyText);
-  const style = (column) => (column.number ? "number" : column.wide && "wide");
-  const head = columns.map((one) => h("th", { scope: "col", class: style(one) }, one.title));
-  const body = rows.map((row) => h("tr", { "data-key": keyOf(row) }, columns.map(
-    (one) => h("td", { class: style(one), "data-label": one.title }, one.cell(row)))));
-  return h("table", {}, h("thead", {}, h("tr", {}, head)), h("tbody", {}, body));
+// A line of short facts. It leaves out those that are empty.
+export function facts(...parts) {
+  return h("p", { class: "facts" }, parts.filter(Boolean).map((part) => h("span", {}, part)));
+}
+
+export function unknown(text = "unknown") {
+  return h("span", { class: "unknown" }, text);
+}
+
+// An entry of a <dl>. A `value` of null is unknown.
+export function tile(name, value, detail, tone = "") {
+  return h("div", { "class": `card ${tone}`, "data-key": name }, h("dt", {}, name),
+    h("dd", { class: "value" }, value ?? unknown()), detail && h("dd", {}, detail));
+}
+
+// `colour` is the name of a CSS variable.
+export function swatch(colour) {
+  return h("span", { class: "swatch", style: `background: var(${colour})` });
+}
+
+export function nodeLink(member) {
+  return h("a", { class: "node", href: `#node/${member.id}` }, member.address);
+}
+
+// The tooltip has the local time.
+export function time(unixMillis) {
+  return h("time", { title: String(new Date(unixMillis)) }, format.dateAndTime(unixMillis));
+}
+
+export function measuringText(answer) {
+  return `Measuring the keys: ${answer.percent_measured}% done.`;
 }
 
 // `options` holds [value, label]. A change calls the view's action of that name.
@@ -46,7 +70,8 @@ export function missingMembers(cluster, answer) {
   if (silent.length === 0) return null;
   const names = silent.slice(0, 5).map((one) => one.address).join(", ");
   const more = silent.length > 5 ? ` and ${silent.length - 5} more` : "";
-  return h("p", { class: "notice warning" }, `This view lacks the numbers of ${names}${more}.`);
+  return h("p", { "class": "notice warning", "data-key": "missing" },
+    `This view lacks the numbers of ${names}${more} at the moment.`);
 }
 
 export function command(text) {

@@ -1,0 +1,39 @@
+// Looks things up in the answer to api/cluster.
+
+const SERIES_COLOURS = 8; // console.css defines them.
+
+export const isOnline = (member) => member.health === "online";
+export const primaryOf = (shard) => shard.members.find((member) => member.role === "primary");
+export const shardName = (shard) => primaryOf(shard)?.address ?? shard.id.slice(0, 8);
+export const slotCount = (shard) => sum(shard.ranges, ([first, last]) => last - first + 1);
+
+// The CSS variable for the shard or node at this index. A shard has one colour in all views.
+export const seriesColour = (index) => `--series-${index % SERIES_COLOURS}`;
+
+export function sum(rows, value) {
+  return rows.reduce((total, row) => total + (value(row) ?? 0), 0);
+}
+
+export function membersOf(cluster) {
+  return [...cluster.shards.flatMap((shard) => shard.members), ...cluster.other_members];
+}
+
+export function findMember(cluster, id) {
+  return membersOf(cluster).find((member) => member.id === id);
+}
+
+export function shardOf(cluster, member) {
+  return cluster.shards.find((shard) => shard.members.includes(member));
+}
+
+// Members announce their own addresses, so these may contain anything.
+function shellWord(text) {
+  return /^[\w.:/+@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+export const shellCommand = (words) => words.map(shellWord).join(" ");
+
+// The command line that sends `words` to a member, by default the one that serves the page.
+export function toolCommand(cluster, words, member = findMember(cluster, cluster.myself)) {
+  return shellCommand(["slotmesh", ...words, ...(member ? ["--node", member.address] : [])]);
+}

@@ -1,0 +1,140 @@
+// Draws lines and the marks of events on a canvas, with the chart library.
+//
+// A measure is { title, text(value), value(step) }. A scene is what all charts of a view share:
+//   lines                  See history.js.
+//   from, to, stepSeconds  The time axis, in Unix seconds.
+//   marks                  Each is { at, tone, text }.
+//   outages                Each is { from, to }.
+
+import * as format from "./format.js";
+
+const TICK_SECONDS = [30, 60, 120, 300, 600, 900];
+const TICKS_MAX = 4;
+const TOOLTIP_LINES_MAX = 5;
+const TOOLTIP_MARKS_MAX = 2;
+const THICK_LINES_MAX = 8;
+const MARK_PIXELS = 4;
+
+export const darkMode = matchMedia("(prefers-color-scheme: dark)");
+export const loadChartLibrary = () => import("./chart.min.js");
+
+const plots = new Map(); // From each canvas to { chart, scene, dark }.
+
+const colourOf = (name) => getComputedStyle(document.documentElement).getPropertyValue(name);
+
+function drawMarks({ canvas, ctx, chartArea: { top, height }, scales }) {
+  const scene = plots.get(canvas)?.scene;
+  if (!scene) return;
+  const pixel = (time) => Math.round(scales.x.getPixelForValue(Math.max(time, scene.from)));
+  ctx.save();
+  ctx.fillStyle = colourOf("--error-back");
+  for (const { from, to } of scene.outages) {
+    ctx.fillRect(pixel(from), top, pixel(to) - pixel(from), height);
+  }
+  for (const { at, tone } of scene.marks) {
+    ctx.fillStyle = colourOf(`--${tone}`);
+    ctx.fillRect(pixel(at), top, 1, height);
+    // A recovery points up and anything else down, so that colour is not the only difference.
+    const [base, tip] = tone === "ok" ? [top, top - 2 * MARK_PIXELS] : [top - 2 * MARK_PIXELS, top];
+    const middle = pixel(at) + 0.5;
+    ctx.fill(new Path2D(`M${middle - MARK_PIXELS} ${base}h${2 * MARK_PIXELS}L${middle} ${tip}z`));
+  }
+  ctx.restore();
+}
+
+function tooltip(canvas, { text }) {
+  const marksNear = (time) => {
+    const { marks, stepSeconds, from, to } = plots.get(canvas).scene;
+    const reach = Math.max(stepSeconds, (to - from) * MARK_PIXELS / canvas.clientWidth);
+    return marks.filter(({ at }) => Math.abs(at - time) <= reach).slice(0, TOOLTIP_MARKS_MAX);
+  };
+  const itemSort = (a, b) => b.raw.y - a.raw.y;
+  return {
+    itemSort,
+    filter: (point, _, all) => [...all].sort(itemSort).indexOf(point) < TOOLTIP_LINES_MAX,
+    callbacks: {
+      title: ([point]) => point && format.timeOfDay(point.raw.x * 1e3),
+      label: ({ dataset, raw }) => ` ${dataset.label}: ${format.atLeast(text(raw.y), raw.partial)}`,
+      footer: ([point]) => point && marksNear(point.raw.x).map((mark) => mark.text),
+    },
+  };
+}
+
+function createChart(canvas, measure) {
+  globalThis.Chart.defaults.font.family = getComputedStyle(canvas).fontFamily;
+  globalThis.Chart.defaults.font.size = 11;
+  const clock = (seconds) => format.clock(seconds * 1e3).replace(/:00$/, "");
+  return new globalThis.Chart(canvas, {
+    type: "line",
+    plugins: [{ id: "marks", beforeDraw: drawMarks }],
+    options: {
+      animation: false,
+      parsing: false,
+      maintainAspectRatio: false,
+      layout: { padding: { top: 2 * MARK_PIXELS, right: MARK_PIXELS } },
+      interaction: { mode: "index", axis: "x", intersect: false },
+      scales: {
+        x: {
+          type: "linear",
+          grid: { display: false, drawBorder: false },
+          ticks: { callback: clock, includeBounds: false, maxRotation: 0 },
+        },
+        y: {
+          beginAtZero: true,
+          suggestedMax: measure.axisMin,
+          grid: { drawBorder: false, drawTicks: false },
+          ticks: { callback: (value) => measure.text(value), maxTicksLimit: 5, padding: 6 },
+        },
+      },
+      plugins: { legend: { display: false }, tooltip: tooltip(canvas, measure) },
+    },
+  });
+}
+
+// An unknown value leaves a gap, and a total that lacks a shard is dashed.
+function dataset(line, measure, { lines, from, to, stepSeconds }) {
+  const data = [];
+  for (let x = Math.ceil(from / stepSeconds) * stepSeconds; x <= to; x += stepSeconds) {
+    const step = line.steps.get(x);
+    data.push({ x, y: step ? measure.value(step) : null, partial: step?.partial });
+  }
+  const has = (index) => format.isKnown(data[index]?.y);
+  const radii = data.map((_, index) => (has(index) && !has(index - 1) && !has(index + 1) ? 2 : 0));
+  const borderDash = ({ p0DataIndex: index }) => (
+    data[index].partial || data[index + 1].partial ? [3, 3] : undefined);
+  // Options that differ from point to point are slow, so only a line that needs them has them.
+  return {
+    label: line.name,
+    data,
+    borderColor: colourOf(line.colour),
+    backgroundColor: colourOf(line.colour),
+    borderWidth: lines.length > THICK_LINES_MAX ? 1 : 2,
+    borderJoinStyle: "round",
+    pointRadius: radii.some(Boolean) ? radii : 0,
+    segment: data.some((point) => point.partial) ? { borderDash } : undefined,
+  };
+}
+
+// Does nothing if the canvas already shows this scene.
+export function plot(canvas, measure, scene) {
+  const known = plots.get(canvas);
+  if (known?.scene === scene && known.dark === darkMode.matches) return;
+  const chart = known?.chart ?? createChart(canvas, measure);
+  plots.set(canvas, { chart, scene, dark: darkMode.matches });
+  chart.data.datasets = scene.lines.map((line) => dataset(line, measure, scene));
+  const { x, y } = chart.options.scales;
+  Object.assign(x, { min: scene.from, max: scene.to });
+  x.ticks.stepSize = TICK_SECONDS.find((step) => step * TICKS_MAX >= scene.to - scene.from);
+  x.ticks.color = y.ticks.color = colourOf("--muted");
+  y.grid.color = colourOf("--border");
+  chart.update();
+}
+
+// Frees the charts whose canvases have left the page.
+export function releasePlots() {
+  for (const [canvas, { chart }] of plots) {
+    if (canvas.isConnected) continue;
+    chart.destroy();
+    plots.delete(canvas);
+  }
+}
