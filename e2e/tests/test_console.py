@@ -2,10 +2,11 @@
 
 import json
 
-from harness.browser import DARK, LAPTOP, PHONE, Browser
+from harness.browser import DARK, LAPTOP, PHONE
+from harness.console import BrowserTest, part
 from harness.node import Node
 from harness.on_call import page
-from harness.skewed import SkewedTest, repeated, send_all
+from harness.skewed import repeated, send_all
 from harness.slot_moves import begin_move
 from harness.slots import hash_slot, tag_of_each_slot
 from harness.suite import slotmesh_only
@@ -16,30 +17,7 @@ USER = "opérateur"
 
 
 @slotmesh_only("its console")
-class ConsoleTest(SkewedTest):
-    @classmethod
-    def setUpClass(cls):
-        super().setUpClass()
-        cls.browser = Browser()
-        cls.addClassCleanup(cls.browser.close)
-
-    def setUp(self):
-        super().setUp()
-        self.addCleanup(self.browser.do, "problems")
-        self.addCleanup(self.browser.open, "about:blank")
-
-    def assert_no_problems(self):
-        self.assertEqual(self.browser.do("problems"), [])
-
-    def inspect(self, name):
-        """The page passes axe-core, needs no sideways scrolling and has run no user's markup."""
-        self.assertEqual(self.browser.do("violations"), [], name)
-        self.assertEqual(self.browser.evaluate(
-            "[document.documentElement.scrollWidth - screen.width, document.images.length]"),
-            [0, 1], name)
-        self.browser.do("screenshot", self.path(f"{name}.png"))
-        self.assert_no_problems()
-
+class ConsoleTest(BrowserTest):
     def tour(self, node, state, texts):
         """Visits each view of `texts` on both devices. Each must show its texts."""
         dark = "phone" if state == "healthy" else "laptop"
@@ -73,8 +51,9 @@ class ConsoleTest(SkewedTest):
             self.tool("config", "set", "slowlog-log-slower-than", -1)
             texts = {
                 "overview": ("6 of 6", "zone zone-b", "lag ", "Slots 0-5460", "restorable moment"),
+                "nodes": (f"replica of {first.address}", "zone-c"),
                 "slots": (f"Slot {hash_slot(hot)}", "Sizes were measured"),
-                "charts": ("p99 ", " MB"),
+                "charts": ("p99", " MB"),
                 "events": (f"{second.address} joined", USER),
                 "keys": (hot, "string"),
                 "slowlog": ("DEBUG SLEEP", MARKUP),
@@ -87,8 +66,9 @@ class ConsoleTest(SkewedTest):
                 node.kill()
             lacking = ("lacks the numbers of", third.address)
             texts["overview"] = ("4 of 6", "failed", "Copy", "Moves")
-            self.tour(first, "outage", {view: parts + (() if view in ("overview", "events") else
-                                                       lacking) for view, parts in texts.items()})
+            for view in texts.keys() - {"overview", "nodes", "events"}:
+                texts[view] += lacking
+            self.tour(first, "outage", texts)
             self.browser.do("click", "nav a[href='#overview']")
             self.browser.await_text(first.address, second.address, within="[data-key=Moves]")
 
@@ -98,14 +78,15 @@ class ConsoleTest(SkewedTest):
         self.browser.open(f"http://{first.metrics_address.replace('127.0.0.1', 'console.test')}/")
         self.browser.await_text("healthy", within="#health")
         self.browser.evaluate("""document.querySelector(".command button").focus();
-            getSelection().selectAllChildren(document.querySelector(".shard code"))""")
+            getSelection().selectAllChildren(document.querySelector(".shard a"))""")
         kept = "[String(getSelection()), document.activeElement.ariaLabel]"
         before = self.browser.evaluate(kept)
         second.kill()
         self.browser.await_text("2 of 3", "Findings", "failed")
         self.assertEqual(self.browser.evaluate(kept), before)
         self.assertNotRegex(self.browser.await_text("", within="[data-key=Findings]"), r"\.[.:]")
-        self.browser.do("click", ".finding button")
+        self.browser.do("click", ".last-resort summary")
+        self.browser.do("click", ".last-resort button")
         copied = self.browser.evaluate("String(getSelection())")
         self.assertIn(copied, [one["command"] for one in json.loads(
             page(first, "/api/cluster")[1])["findings"] if one["command"]])
@@ -130,15 +111,18 @@ class ConsoleTest(SkewedTest):
         send_all(self.cluster, [("SET", name, 1)] + [("SET", f"{{a}}{i}", 1) for i in range(40)])
         self.browser.open(f"http://{first.metrics_address}/")
         self.browser.await_text("1 whole database")
-        for key in ("Tab", "Tab", "Enter"):
+        for key in ("Tab", "Tab", "Tab", "Enter"):
             self.browser.do("press", key)
-        self.browser.await_text("Heat map", "database 4")
-        for key in ["Tab"] * 7 + ["ArrowRight", "ArrowDown"]:
-            self.browser.do("press", key)
-        self.browser.await_text(f"Slot 129 on {first.address}", "1 key.", within="#chosen-slot")
+        self.browser.await_text("Sizes were measured", "database 4")
+        for _ in range(10):
+            self.browser.do("press", "Tab")
+        self.browser.do("type", "slot 129")
+        self.assertRegex(self.each(f"{part('Heaviest')} tbody tr")[-1],
+                         rf"^Slot 129\s+{first.address}\s.*\s1$")
+        self.assertNotIn("database 4", self.browser.await_text("", within=part("Heaviest")))
         self.browser.do("click", "nav a[href='#charts']")
         self.browser.await_text("42", within="[data-key=Keys]")
-        self.browser.do("select", "select", 2)
+        self.browser.do("select", "select", 3)
         self.browser.await_text("40", within="[data-key=Keys]")
         self.assert_no_problems()
 

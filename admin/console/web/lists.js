@@ -65,7 +65,7 @@ export const keys = behindLogin({
         columns: [...place, numberColumn("Requests/s", "requests_per_second", format.amount),
           numberColumn("CPU", "cpu_micros_per_second", format.cpu)],
         rows: answer.hot,
-        empty: "No key was sampled in the last minute. The nodes are idle, or load-sampling is off.",
+        empty: "No key was sampled lately. The nodes are idle, or load-sampling is off.",
       }),
       keyTable({
         title: "Big keys",

@@ -92,8 +92,9 @@ function drawFrame(cluster, views, heading) {
   update(document.querySelector("nav"), views.filter((view) => !view.parent).map((view) => h("a",
     { "href": `#${view.name}`, "aria-current": view === current && "page" }, view.title)));
   const version = myself?.version ? `, slotmesh ${myself.version}` : "";
+  const now = format.timeOfDay(cluster.now_unix_ms);
   update(document.querySelector("footer"),
-    myself && `As seen by ${myself.address} at ${format.timeOfDay(cluster.now_unix_ms)}${version}. `,
+    myself && `As seen by ${myself.address} at ${now}${version}. `,
     h("a", { href: "metrics" }, "Metrics"));
 }
 

@@ -99,7 +99,8 @@ function shardBars(weights) {
       h("div", {},
         h("h3", {}, swatch(colour),
           primaryOf(shard) ? nodeLink(primaryOf(shard)) : shardName(shard)),
-        h("p", {}, h("strong", { class: "latest" }, gap ? unknown() : MEASURES[measure].text(total)),
+        h("p", {},
+          h("strong", { class: "latest" }, gap ? unknown() : MEASURES[measure].text(total)),
           all > 0 && h("span", { class: "note" }, ` ${format.percent(total / all)}`)),
         facts(holdings(shard))),
       h("div", {}, gap ? h("p", { class: "track gap" }, gap) : stackedBar(weight, max)));
