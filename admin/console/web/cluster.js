@@ -7,8 +7,13 @@ export const primaryOf = (shard) => shard.members.find((member) => member.role =
 export const shardName = (shard) => primaryOf(shard)?.address ?? shard.id.slice(0, 8);
 export const slotCount = (shard) => sum(shard.ranges, ([first, last]) => last - first + 1);
 
-// The CSS variable for the shard or node at this index. A shard has one colour in all views.
+// The CSS variable for the line or bar at this index.
 export const seriesColour = (index) => `--series-${index % SERIES_COLOURS}`;
+
+// A shard has one colour in all views, and keeps it when its slots move.
+export function shardColour(cluster, shard) {
+  return seriesColour(cluster.shards.filter((other) => other.id < shard.id).length);
+}
 
 export function sum(rows, value) {
   return rows.reduce((total, row) => total + (value(row) ?? 0), 0);

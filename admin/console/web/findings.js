@@ -21,7 +21,7 @@ function remedy(cluster, one) {
   }
   return [
     h("p", { class: "notice info safe-step" }, h("strong", {}, "Do this first: "), one.safe_step),
-    h("p", {}, "A node that looks dead from here may still run. Check before you give it up:"),
+    h("p", {}, "This is one node's view. Ask all members before you give anything up:"),
     command(toolCommand(cluster, ["check"])),
     // A new command gets a new element, so it never appears in a fold that is already open.
     h("details", { "class": "last-resort error", "data-key": one.command },

@@ -4,7 +4,7 @@
 // api/history. A time without a step is unknown, and so is a null in a step.
 
 import { get } from "./api.js";
-import { membersOf, seriesColour, shardName, sum } from "./cluster.js";
+import { membersOf, seriesColour, shardColour, shardName, sum } from "./cluster.js";
 import { isKnown } from "./format.js";
 
 export const HOUR_SECONDS = 3600;
@@ -51,8 +51,8 @@ function combine(steps) {
   const total = {};
   for (const name of Object.keys(steps[0])) {
     const values = steps.map((step) => step[name]).filter(isKnown);
-    if (values.length === 0) total[name] = null;
-    else total[name] = WORST_COLUMNS.has(name) ? Math.max(...values) : sum(values, Number);
+    if (WORST_COLUMNS.has(name)) total[name] = values.length > 0 ? Math.max(...values) : null;
+    else total[name] = values.length === steps.length ? sum(values, Number) : null;
   }
   return total;
 }
@@ -91,9 +91,9 @@ export function shardLines(history, cluster) {
     steps: shardSteps(history, [id]),
     removed: true,
   }));
-  const present = cluster.shards.map((shard, index) => ({
+  const present = cluster.shards.map((shard) => ({
     name: shardName(shard),
-    colour: seriesColour(index),
+    colour: shardColour(cluster, shard),
     steps: shardSteps(history, shard.members.map((member) => member.id)),
   }));
   return [...present, ...removed.filter((line) => line.steps.size > 0)];

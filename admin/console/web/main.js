@@ -75,8 +75,10 @@ function health(cluster) {
 
 function failureNotice(poll) {
   if (!poll?.failure) return null;
+  const silence = poll === clusterPoll
+    ? "The node does not answer." : "The members' numbers have not arrived.";
   const cause = poll.failure instanceof Refusal
-    ? `The node refuses: ${poll.failure.message}` : "The node does not answer.";
+    ? `The node refuses: ${poll.failure.message}` : silence;
   const age = poll.loadedAt === null ? "" : ` This is from ${format.timeOfDay(poll.loadedAt)}.`;
   return h("p", { "class": "notice error", "role": "alert", "data-key": "failure" }, cause + age);
 }

@@ -1,4 +1,4 @@
-// The first view: totals, findings, the last hour, moves, shards, the latest events and backups.
+// The first view: totals, findings, the last hour, moves, the latest events, shards and backups.
 
 import { MAIN_MEASURES, chartCards, loadPast, paintCharts, sceneOf } from "./charts.js";
 import { isOnline, membersOf, shardName, slotCount, sum, toolCommand } from "./cluster.js";
@@ -19,7 +19,7 @@ function slotsTile(cluster) {
   const lacking = SLOT_COUNT - sum(cluster.shards.filter((shard) => !shard.down), slotCount);
   const reasons = [
     lacking > 0 && `${format.count(lacking)} lack a primary`,
-    !cluster.serves && "clients get CLUSTERDOWN",
+    !cluster.serves && "all are refused",
   ];
   return tile("Slots served", served, reasons.filter(Boolean).join(", "), "error");
 }
@@ -122,9 +122,9 @@ export const overview = {
     section("Last hour", past ? chartCards(sceneOf(cluster, past, "shards"), MAIN_MEASURES)
       : h("p", { class: "card note placeholder" }, "Loading…")),
     (cluster.moves.length > 0 || cluster.activity) && moves(cluster),
-    shards(cluster),
     past && !cluster.standalone &&
       eventTable(cluster, { title: "Latest events", rows: past.events, firstRows: EVENTS_SHOWN }),
+    shards(cluster),
     findingsSection("Notes", cluster, cluster.findings.filter(isNote)),
     section("Backups", h("div", { class: "card" }, backups(cluster))),
   ],

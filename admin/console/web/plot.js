@@ -14,6 +14,7 @@ const TOOLTIP_LINES_MAX = 5;
 const TOOLTIP_MARKS_MAX = 2;
 const THICK_LINES_MAX = 8;
 const MARK_PIXELS = 4;
+const AXIS_PIXELS = 62; // The same in all charts, so that equal times line up.
 
 export const darkMode = matchMedia("(prefers-color-scheme: dark)");
 export const loadChartLibrary = () => import("./chart.min.js");
@@ -22,7 +23,7 @@ const plots = new Map(); // From each canvas to { chart, scene, dark }.
 
 const colourOf = (name) => getComputedStyle(document.documentElement).getPropertyValue(name);
 
-function drawMarks({ canvas, ctx, chartArea: { top, height }, scales }) {
+function drawMarks({ canvas, ctx, chartArea: { top, bottom, height }, scales }) {
   const scene = plots.get(canvas)?.scene;
   if (!scene) return;
   const pixel = (time) => Math.round(scales.x.getPixelForValue(Math.max(time, scene.from)));
@@ -34,8 +35,9 @@ function drawMarks({ canvas, ctx, chartArea: { top, height }, scales }) {
   for (const { at, tone } of scene.marks) {
     ctx.fillStyle = colourOf(`--${tone}`);
     ctx.fillRect(pixel(at), top, 1, height);
-    // A recovery points up and anything else down, so that colour is not the only difference.
-    const [base, tip] = tone === "ok" ? [top, top - 2 * MARK_PIXELS] : [top - 2 * MARK_PIXELS, top];
+    // A recovery is marked from below, so that it does not hide a failure just before it.
+    const [tip, away] = tone === "ok" ? [bottom, 1] : [top, -1];
+    const base = tip + away * 2 * MARK_PIXELS;
     const middle = pixel(at) + 0.5;
     ctx.fill(new Path2D(`M${middle - MARK_PIXELS} ${base}h${2 * MARK_PIXELS}L${middle} ${tip}z`));
   }
@@ -51,6 +53,7 @@ function tooltip(canvas, { text }) {
   const itemSort = (a, b) => b.raw.y - a.raw.y;
   return {
     itemSort,
+    footerFont: { weight: "normal" },
     filter: (point, _, all) => [...all].sort(itemSort).indexOf(point) < TOOLTIP_LINES_MAX,
     callbacks: {
       title: ([point]) => point && format.timeOfDay(point.raw.x * 1e3),
@@ -58,6 +61,16 @@ function tooltip(canvas, { text }) {
       footer: ([point]) => point && marksNear(point.raw.x).map((mark) => mark.text),
     },
   };
+}
+
+function multiplesBetween(step, from, to) {
+  const first = Math.ceil(from / step);
+  return Array.from({ length: Math.floor(to / step) - first + 1 }, (_, at) => (first + at) * step);
+}
+
+function placeTimeTicks(axis) {
+  const step = TICK_SECONDS.find((one) => one * TICKS_MAX >= axis.max - axis.min);
+  axis.ticks = multiplesBetween(step, axis.min, axis.max).map((value) => ({ value }));
 }
 
 function createChart(canvas, measure) {
@@ -77,13 +90,15 @@ function createChart(canvas, measure) {
         x: {
           type: "linear",
           grid: { display: false, drawBorder: false },
-          ticks: { callback: clock, includeBounds: false, maxRotation: 0 },
+          ticks: { callback: clock, maxRotation: 0 },
+          afterBuildTicks: placeTimeTicks,
         },
         y: {
           beginAtZero: true,
           suggestedMax: measure.axisMin,
           grid: { drawBorder: false, drawTicks: false },
           ticks: { callback: (value) => measure.text(value), maxTicksLimit: 5, padding: 6 },
+          afterFit: (axis) => { axis.width = AXIS_PIXELS; },
         },
       },
       plugins: { legend: { display: false }, tooltip: tooltip(canvas, measure) },
@@ -93,11 +108,10 @@ function createChart(canvas, measure) {
 
 // An unknown value leaves a gap, and a total that lacks a shard is dashed.
 function dataset(line, measure, { lines, from, to, stepSeconds }) {
-  const data = [];
-  for (let x = Math.ceil(from / stepSeconds) * stepSeconds; x <= to; x += stepSeconds) {
+  const data = multiplesBetween(stepSeconds, from, to).map((x) => {
     const step = line.steps.get(x);
-    data.push({ x, y: step ? measure.value(step) : null, partial: step?.partial });
-  }
+    return { x, y: step ? measure.value(step) : null, partial: step?.partial };
+  });
   const has = (index) => format.isKnown(data[index]?.y);
   const radii = data.map((_, index) => (has(index) && !has(index - 1) && !has(index + 1) ? 2 : 0));
   const borderDash = ({ p0DataIndex: index }) => (
@@ -124,7 +138,6 @@ export function plot(canvas, measure, scene) {
   chart.data.datasets = scene.lines.map((line) => dataset(line, measure, scene));
   const { x, y } = chart.options.scales;
   Object.assign(x, { min: scene.from, max: scene.to });
-  x.ticks.stepSize = TICK_SECONDS.find((step) => step * TICKS_MAX >= scene.to - scene.from);
   x.ticks.color = y.ticks.color = colourOf("--muted");
   y.grid.color = colourOf("--border");
   chart.update();

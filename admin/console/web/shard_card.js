@@ -1,6 +1,6 @@
 // The card of a shard, and the facts about a member that other views repeat.
 
-import { isOnline, primaryOf, seriesColour, shardOf, slotCount } from "./cluster.js";
+import { isOnline, primaryOf, shardColour, shardOf, slotCount } from "./cluster.js";
 import { h } from "./dom.js";
 import * as format from "./format.js";
 import { badge, bar, facts, nodeLink, swatch } from "./widgets.js";
@@ -64,10 +64,14 @@ export function holdings(shard) {
 }
 
 export function shardCard(cluster, shard) {
-  return h("li", { "class": `card shard ${shard.down ? "error" : ""}`, "data-key": shard.id },
+  const colour = shardColour(cluster, shard);
+  const look = {
+    class: `card shard ${shard.down ? "error" : ""}`,
+    style: `--series: var(${colour})`,
+  };
+  return h("li", { ...look, "data-key": shard.id },
     h("div", { class: "spread" },
-      h("h3", {}, swatch(seriesColour(cluster.shards.indexOf(shard))),
-        cluster.standalone ? "Standalone" : holdings(shard)),
+      h("h3", {}, swatch(colour), cluster.standalone ? "Standalone" : holdings(shard)),
       shard.down && badge("error", "not serving")),
     memberList(cluster, shard.members));
 }

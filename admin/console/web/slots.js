@@ -1,7 +1,7 @@
 // The view of the slots: a bar for each shard, which names its heavy slots and whole databases.
 
 import { get } from "./api.js";
-import { primaryOf, seriesColour, shardName, sum, toolCommand } from "./cluster.js";
+import { primaryOf, shardColour, shardName, sum, toolCommand } from "./cluster.js";
 import { h } from "./dom.js";
 import * as format from "./format.js";
 import { holdings } from "./shard_card.js";
@@ -11,7 +11,7 @@ import {
 } from "./widgets.js";
 
 const MEASURES = {
-  bytes: { label: "Memory", text: format.bytes, rebalanceBy: "memory" },
+  bytes: { label: "Data size", text: format.bytes, rebalanceBy: "memory" },
   cpuMicros: { label: "CPU", text: format.cpu, rebalanceBy: "cpu" },
   requests: { label: "Requests", text: format.rate },
   keys: { label: "Keys", text: format.count },
@@ -86,7 +86,8 @@ function stackedBar(weight, max) {
   }, h("span", {}, name), h("strong", {}, text(value)));
   return [
     h("div", { "class": "track", "aria-hidden": "true" }, segments.map(box)),
-    facts(...segments.map(({ name, value }) => [`${name} `, h("strong", {}, text(value))])),
+    facts(segments.length > 0 && "Of this shard:", ...segments.map(({ name, value }) => (
+      [`${name} `, h("strong", {}, format.percent(value / (weight.total || 1)))]))),
   ];
 }
 
@@ -101,7 +102,7 @@ function shardBars(weights) {
           primaryOf(shard) ? nodeLink(primaryOf(shard)) : shardName(shard)),
         h("p", {},
           h("strong", { class: "latest" }, gap ? unknown() : MEASURES[measure].text(total)),
-          all > 0 && h("span", { class: "note" }, ` ${format.percent(total / all)}`)),
+          all > 0 && h("span", { class: "note" }, ` ${format.percent(total / all)} of all`)),
         facts(holdings(shard))),
       h("div", {}, gap ? h("p", { class: "track gap" }, gap) : stackedBar(weight, max)));
   }));
@@ -137,7 +138,7 @@ export const slots = {
   draw(cluster, answer) {
     const { label, rebalanceBy } = MEASURES[measure];
     const weights = cluster.shards
-      .map((shard, index) => ({ shard, colour: seriesColour(index), ...weigh(shard, answer) }))
+      .map((shard) => ({ shard, colour: shardColour(cluster, shard), ...weigh(shard, answer) }))
       .sort((a, b) => Boolean(b.gap) - Boolean(a.gap) || (b.total ?? 0) - (a.total ?? 0));
     const mayRebalance = cluster.serves && weights.length > 1 && !weights.some((one) => one.gap);
     return [
