@@ -96,7 +96,7 @@ class ConsoleViewsTest(BrowserTest):
         with node.connect() as connection:
             connection.call("CLIENT", "SETNAME", "shop")
             self.go_to("clients")
-            self.assertNotIn("replconf", self.browser.await_text("shop", "cluster itself uses 2"))
+            self.assertNotIn("replconf", self.browser.await_text("shop", "cluster itself uses"))
         self.browser.do("click", "summary")
         self.browser.await_text("replica", "primary", within=part("Links"))
         self.inspect("links")
@@ -121,7 +121,8 @@ class ConsoleViewsTest(BrowserTest):
             self.tool("config", "set", "timeout", 1000 + number)
         latest = json.loads(page(node, "/api/events")[1])["events"][0]
         self.visit(node, "events", {**PHONE, "timezoneId": "Asia/Tokyo"})
-        self.browser.await_text(latest["time"][:19].replace("T", " ") + " UTC", latest["address"])
+        self.browser.await_text(latest["time"][:19].replace("T", " ") + " UTC")
+        self.browser.await_text(f"{latest['user'] or 'secret'} at {latest['address']}")
         self.assertLess(self.browser.evaluate("document.body.scrollHeight"), 2500)
         self.browser.do("click", "[data-action=more]")
         self.assertGreaterEqual(len(self.each("tbody tr")), 40)

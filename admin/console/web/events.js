@@ -1,7 +1,7 @@
 // The view of the events, and their selection for other views.
 
 import { get } from "./api.js";
-import { findMember } from "./cluster.js";
+import { membersOf } from "./cluster.js";
 import { h } from "./dom.js";
 import { table, timeColumn } from "./table.js";
 import { badge, choice, nodeLink } from "./widgets.js";
@@ -24,11 +24,10 @@ function actorOf({ user, address }) {
   return address ? `${user || "the cluster's secret"} at ${address}` : user;
 }
 
-// Links the member's address where the text names it.
-function linkedText(cluster, event) {
-  const member = event.node && findMember(cluster, event.node);
-  if (!member) return event.text;
-  return event.text.split(/( )/).map((word) => (word === member.address ? nodeLink(member) : word));
+// Turns each word that is a member's address into a link.
+function linkedText(cluster, { text }) {
+  const members = new Map(membersOf(cluster).map((member) => [member.address, member]));
+  return text.split(/( )/).map((word) => (members.has(word) ? nodeLink(members.get(word)) : word));
 }
 
 // `options` are those of table().

@@ -86,8 +86,8 @@ function stackedBar(weight, max) {
   }, h("span", {}, name), h("strong", {}, text(value)));
   return [
     h("div", { "class": "track", "aria-hidden": "true" }, segments.map(box)),
-    facts(segments.length > 0 && "Of this shard:", ...segments.map(({ name, value }) => (
-      [`${name} `, h("strong", {}, format.percent(value / (weight.total || 1)))]))),
+    facts(segments.length > 0 && "Within the shard", ...segments.map(({ name, value }) => (
+      [`${name}: `, h("strong", {}, format.percent(value / (weight.total || 1)))]))),
   ];
 }
 
