@@ -49,7 +49,7 @@ absl::StatusOr<wire::Address> LocateLockedJoiner(const Invocation& cli,
   ASSIGN_OR_RETURN(const Session member, cli.Connect());
   const std::string& user = cli.connect.login.user;
   const int bus_port = joiner.port + kBusPortOffset;
-  if (bus_port > UINT16_MAX || cli.environment.port_to_dial == nullptr ||
+  if (member.auth == nullptr || bus_port > UINT16_MAX || cli.environment.port_to_dial == nullptr ||
       !SharesUser(*member.client, user.empty() ? "default" : user)) {
     return refusal;
   }
