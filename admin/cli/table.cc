@@ -157,16 +157,6 @@ std::string HumanPercent(double part, double whole) {
   return absl::StrFormat("%.*f%%", percent < 9.95 ? 1 : 0, percent);
 }
 
-std::string HumanBytes(uint64_t bytes) {
-  if (bytes < 1000) return absl::StrFormat("%d B", bytes);
-  double value = static_cast<double>(bytes);
-  for (const char* unit : {"kB", "MB", "GB", "TB", "PB"}) {
-    value /= 1000;
-    if (value < 999.95) return absl::StrFormat("%.*f %s", value < 9.995 ? 2 : 1, value, unit);
-  }
-  return absl::StrFormat("%.0f EB", value / 1000);
-}
-
 std::string HumanCount(double count) {
   if (count < 999.5) return absl::StrFormat("%.0f", count);
   if (count < 999'950) return absl::StrFormat("%.1fk", count / 1000);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/time/time.h"
+#include "admin/view/byte_text.h"
 
 namespace slotmesh::admin {
 
@@ -37,7 +38,6 @@ std::string Wrapped(const std::string& text, size_t width);
 
 std::string HumanMicros(uint64_t micros);             // "<1 µs", "250 µs", "1.5 ms"
 std::string HumanPercent(double part, double whole);  // "0.4%", "37%"; "-" without a whole
-std::string HumanBytes(uint64_t bytes);               // "512 B", "1.5 MB"
 std::string HumanCount(double count);                 // "812", "15.4k", "2.1M"
 std::string HumanTime(absl::Duration time);           // "0:07", "12:34", "3:00:00"
 
