@@ -7,6 +7,7 @@ cc_folder(
     optimise = COLD,
     deps = [
         "//admin/load",
+        "//admin/view",
         "//slots",
         "@absl",
     ],
