@@ -10,6 +10,8 @@ cc_folder(
         "//admin/load",
         "//admin/planning",
         "//admin/view",
+        "//node/config",
+        "//node/resp",
         "//slots",
         "@absl",
     ],

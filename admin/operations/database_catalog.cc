@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "admin/operations/eviction_guard.h"
 #include "admin/operations/operation.h"
 #include "admin/view/ownership_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
 
@@ -17,7 +19,7 @@ slots::UserNamespace NamespaceOf(const ClusterView& view, const std::string& use
 }
 
 absl::Status NobodyToIsolate() {
-  return absl::InvalidArgumentError("only a user can be isolated: add --user NAME");
+  return absl::InvalidArgumentError("only a user can be isolated: add --owner NAME");
 }
 
 }  // namespace
@@ -46,7 +48,6 @@ absl::Status DatabaseCatalog::CreateDatabase(const slots::DatabaseName& name,
 }
 
 absl::Status DatabaseCatalog::IsolateUser(const slots::DatabaseName& name) {
-  if (name.user.empty()) return NobodyToIsolate();
   const absl::StatusOr<slots::WholeDatabase> database = FindDatabase(control_.View(), name);
   if (!database.ok()) return database.status();
   return control_.ChangeNamespace({name.user, true, database->limit}, /*remove=*/false,
@@ -81,11 +82,15 @@ absl::Status DatabaseCatalog::KeepNamespaceIfLast(const slots::WholeDatabase& da
 
 absl::Status DatabaseCatalog::LimitDatabase(const slots::DatabaseName& name,
                                             std::optional<uint64_t> maxmemory,
-                                            const std::optional<std::string>& policy) {
+                                            const std::optional<std::string>& policy, bool isolated,
+                                            const OperationEnvironment& environment) {
+  if (isolated && name.user.empty()) return NobodyToIsolate();
   absl::StatusOr<slots::WholeDatabase> database = FindDatabase(control_.View(), name);
   if (!database.ok()) return database.status();
   if (maxmemory.has_value()) database->limit.maxmemory = *maxmemory;
   if (policy.has_value()) database->limit.policy = *policy;
+  RETURN_IF_ERROR(EvictionGuard(control_, environment).CheckDatabaseLimit(*database));
+  if (isolated) RETURN_IF_ERROR(IsolateUser(name));
   return control_.LimitDatabase(*database, kStepTimeout);
 }
 

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "admin/operations/operation.h"
 #include "admin/view/cluster_control.h"
 
 namespace slotmesh::admin {
@@ -20,17 +21,18 @@ class DatabaseCatalog {
   // `on` names a member of the shard that gets the database. Empty: the shard with the least load.
   absl::Status CreateDatabase(const slots::DatabaseName& name, const slots::DatabaseLimit& limit,
                               const std::string& on, bool isolated = false);
-  // Gives the user of this database its own channels, scripts, libraries and tracking.
-  absl::Status IsolateUser(const slots::DatabaseName& name);
-  // Ends that. A user without databases then also sees the shared ones.
+  // Ends a user's isolation. A user without databases then also sees the shared ones.
   absl::Status ShareDatabases(const std::string& user);
-  // An absent argument keeps its value.
+  // An absent argument keeps its value. With `isolated`, it also isolates the user.
   absl::Status LimitDatabase(const slots::DatabaseName& name, std::optional<uint64_t> maxmemory,
-                             const std::optional<std::string>& policy);
+                             const std::optional<std::string>& policy, bool isolated,
+                             const OperationEnvironment& environment);
   // The user does not see the shared databases afterwards, even if this was its last one.
   absl::Status DeleteDatabase(const slots::DatabaseName& name);
 
  private:
+  // Gives the user of this database its own channels, scripts, libraries and tracking.
+  absl::Status IsolateUser(const slots::DatabaseName& name);
   // Records the namespace of the database's user, if that has no other database.
   absl::Status KeepNamespaceIfLast(const slots::WholeDatabase& database);
 

@@ -4,7 +4,9 @@
 #include <utility>
 
 #include "admin/diagnosis/shard_health.h"
+#include "admin/operations/eviction_guard.h"
 #include "admin/operations/operations.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
 
@@ -29,6 +31,11 @@ absl::Status Operations::MoveDatabase(const DatabaseName& name, const std::strin
   if (source.id != *target) {
     if (auto status = CheckServing(*view, source); !status.ok()) return status;
     const Move move = MoveOf({.slot = database->slot, .name = name}, source.id, *target);
+    RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPlan({move}));
+    if (environment_.rehearses) {
+      environment_.Report("would", StrCat("move ", slots::Describe(name), " to ",
+                                          PrimaryAddress(*view->map, *target)));
+    }
     if (auto status = runner_.RunDatabaseMove(move, &progress); !status.ok()) return status;
   } else if (auto status = CancelMoveOf(*view, *database); !status.ok()) {
     return status;

@@ -33,7 +33,8 @@ absl::Status JoinNode(ClusterControl& control, const OperationEnvironment& envir
       return status.ok() ? status : Prefixed(status, StrCat(ToText(node), ": "));
     }
     if (environment.cancelled()) return absl::CancelledError("the caller has gone");
-    if (environment.now() >= end) return Prefixed(status, StrCat(ToText(node), ": "));
+    if (environment.now() >= end || environment.rehearses)
+      return Prefixed(status, StrCat(ToText(node), ": "));
     if (environment.now() - reported >= kReportWaitEvery) {
       reported = environment.now();
       environment.Report("join", absl::StrCat("still trying: ", status.message()));

@@ -37,11 +37,11 @@ class LoadPlanner {
   absl::StatusOr<admin::Plan> PlanAndReport(const LoadGoal& goal, const ShardWeights& weights);
   // Sentences on why shards stay uneven. With `with_keys`, they name a key that is to blame.
   std::vector<std::string> Obstacles(const LoadPlan& plan, LoadMetric by, bool with_keys);
-
- private:
   // One report for each of `shards`.
   absl::StatusOr<std::vector<SlotLoads>> Measure(const std::vector<slots::ShardId>& shards,
                                                  bool remeasures);
+
+ private:
   absl::StatusOr<std::vector<ShardCosts>> GatherCosts(const Request& request);
   std::string NameOfSlot(slots::Slot slot) const;
 

@@ -6,8 +6,10 @@
 
 #include "admin/diagnosis/check.h"
 #include "admin/diagnosis/shard_health.h"
+#include "admin/operations/eviction_guard.h"
 #include "admin/operations/join_node.h"
 #include "admin/operations/operations.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/cluster_size.h"
 #include "slots/database_text.h"
@@ -168,7 +170,7 @@ absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
       environment_.Report("copy", StrCat("no copy after ", absl::ToInt64Seconds(now - start), " s",
                                          obstacle.empty() ? "" : ", because ", obstacle));
     }
-    return copied || now - unhindered >= kSettleTimeout;
+    return copied || environment_.rehearses || now - unhindered >= kSettleTimeout;
   };
   const absl::Status status = WaitUntil("the copying", is_over, kCopyTimeout);
   if (!status.ok() || copied) return status;
@@ -369,6 +371,7 @@ absl::Status Operations::Failover(bool force, bool accept_data_loss) {
     return IsPrimary(now.map->ShardOf(self), self);
   };
   if (!leads(*view)) {
+    RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion());
     environment_.Report("failover", force ? "taking over" : "asking the primary to make way");
     auto status = control_.Failover(force, accept_data_loss, kStepTimeout);
     if (!status.ok()) return status;

@@ -35,7 +35,7 @@ inline constexpr double kEvenPercent = 2;
 
 struct ProgressReport {
   // join, secret, assign, replicas, settle, copy, skip, measure, balance, plan, risk, move,
-  // database, cancel, discard, remove, failover or done
+  // database, cancel, discard, remove, failover, would or done
   std::string phase;
   std::string text;
   int slots_done = 0;
@@ -50,11 +50,16 @@ struct ProgressReport {
   std::vector<std::string> obstacles;
 };
 
+// What an operation does if its change would make a node evict keys.
+enum class OnEvictions : uint8_t { kIgnore, kWarn, kRefuse };
+
 struct OperationEnvironment {
   std::function<absl::Time()> now;
   std::function<void(absl::Duration)> sleep;
   std::function<bool()> cancelled;  // The caller has gone.
   std::function<void(const ProgressReport&)> report;
+  OnEvictions on_evictions = OnEvictions::kIgnore;
+  bool rehearses = false;  // The operation works on a Rehearsal (admin/view/rehearsal.h).
 
   void Report(std::string phase, std::string text, bool finished = false) const {
     report({.phase = std::move(phase), .text = std::move(text), .finished = finished});

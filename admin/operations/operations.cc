@@ -10,6 +10,7 @@
 #include "admin/operations/load_planner.h"
 #include "admin/view/voters.h"
 #include "slots/base/host_port.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/cluster_size.h"
 #include "slots/database_text.h"
@@ -205,7 +206,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
     environment_.Report("replicas", StrCat("making ", replicas_made, " nodes replicas"));
     if (status = AssignReplicas(*parts); !status.ok()) return status;
   }
-  if (status = AssignSlots(*parts); !status.ok()) return status;
+  if (status = AssignSlots(*parts); !status.ok() || environment_.rehearses) return status;
   // A node that is alone keeps its bus open until it has slots.
   if (status = others.empty() ? CloseBus() : absl::OkStatus(); !status.ok()) return status;
   // Until the voters have settled, one node's failure could stop the cluster.
@@ -269,6 +270,15 @@ absl::Status Operations::Reshard(const std::string& to, int slots,
   const DownShards down = from.empty() ? SkipDownShards(*view, environment_) : DownShards();
   const absl::StatusOr<Plan> plan = PlanReshard(*view->map, *target, slots, sources, down);
   return plan.ok() ? RunPlan(*plan, dry_run) : plan.status();
+}
+
+absl::Status Operations::MoveSlots(const std::string& to, const SlotSet& named) {
+  ASSIGN_OR_RETURN(const ClusterView view, SettledView());
+  ASSIGN_OR_RETURN(const ShardId target, FindServingShard(view, to));
+  ASSIGN_OR_RETURN(const Plan plan, PlanNamedSlots(*view.map, target, named));
+  for (const Move& move : plan)
+    RETURN_IF_ERROR(CheckServing(view, *view.map->FindShard(move.from)));
+  return RunPlan(plan, /*dry_run=*/false);
 }
 
 absl::Status Operations::Rebalance(const NamedWeights& weights, double threshold_percent,

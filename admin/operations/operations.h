@@ -57,6 +57,8 @@ class Operations {
   absl::Status Failover(bool force, bool accept_data_loss);
   absl::Status Reshard(const std::string& to, int slots, const std::vector<std::string>& from,
                        bool dry_run);
+  // Moves these hash slots from their owners. Unlike Reshard, it can be repeated.
+  absl::Status MoveSlots(const std::string& to, const slots::SlotSet& named);
   // Also gives an owner to slots that have none. A primary that still holds keys of such a slot
   // gets it. Like Reshard and Drain, it leaves out primaries that do not serve. It weighs bytes
   // if the cluster has whole databases.

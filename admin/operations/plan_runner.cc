@@ -4,6 +4,8 @@
 #include <string_view>
 #include <utility>
 
+#include "admin/operations/eviction_guard.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
 
@@ -86,12 +88,16 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
     return absl::OkStatus();
   }
   WarnOfStaleReplicas(plan);
+  RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPlan(plan));
   if (dry_run) {
     environment_.Report("done", StrCat("would ", DescribePlan(plan, "assign", "move")), true);
     return absl::OkStatus();
   }
   const absl::StatusOr<int> assigned = RunAssignments(plan);
   if (!assigned.ok()) return assigned.status();
+  if (environment_.rehearses && total + CountDatabases(plan) > *assigned)
+    environment_.Report("would",
+                        "move " + slots::DescribeOwned(total - *assigned, CountDatabases(plan)));
   ProgressReport progress{.slots_done = *assigned, .slots_total = total};
   // Databases go first. A primary that lost its last hash slot before its database arrived would
   // become a replica (cluster-allow-replica-migration).
@@ -143,7 +149,7 @@ absl::Status PlanRunner::RunMove(const Move& move, ProgressReport* progress) {
     if (id.ok()) break;
     // An election, or the restart of a primary.
     const bool passes = absl::IsUnavailable(id.status()) || absl::IsAborted(id.status());
-    if (!passes || environment_.now() >= end) return id.status();
+    if (!passes || environment_.rehearses || environment_.now() >= end) return id.status();
     environment_.sleep(10 * kPollEvery);
   }
   const absl::StatusOr<ClusterView> view = control_.View();

@@ -348,6 +348,19 @@ absl::StatusOr<Plan> PlanReshard(const SlotMap& map, const ShardId& to, int coun
   return plan;
 }
 
+absl::StatusOr<Plan> PlanNamedSlots(const SlotMap& map, const ShardId& to, const SlotSet& named) {
+  if (const SlotSet unowned = named & Unowned(map); !unowned.empty()) {
+    return absl::FailedPreconditionError(
+        StrCat("slot ", *unowned.First(), " has no owner. slotmesh rebalance assigns it"));
+  }
+  Plan plan;
+  for (const ShardInfo& shard : map.data().shards) {
+    if (shard.id != to && shard.slots.Intersects(named))
+      plan.push_back({shard.id, to, shard.slots & named});
+  }
+  return plan;
+}
+
 absl::Status CheckWeights(const SlotMap& map, const absl::flat_hash_map<ShardId, double>& weights,
                           const DownShards& down) {
   for (const auto& [shard, weight] : weights) {

@@ -79,6 +79,11 @@ absl::StatusOr<Plan> PlanReshard(const slots::SlotMap& map, const slots::ShardId
                                  const std::vector<slots::ShardId>& from,
                                  const DownShards& down = {});
 
+// Moves those of the hash slots `named` that `to` does not own yet. FAILED_PRECONDITION if one has
+// no owner.
+absl::StatusOr<Plan> PlanNamedSlots(const slots::SlotMap& map, const slots::ShardId& to,
+                                    const slots::SlotSet& named);
+
 struct RebalanceScope {
   DownShards down;
   bool assigns_unowned = false;  // The plan also gives an owner to each slot that has none.

@@ -6,6 +6,7 @@
 #include "admin/rpc/admin.pb.h"
 #include "admin/rpc/wire_text.h"
 #include "slots/base/check.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 
@@ -18,8 +19,7 @@ std::string PathOf(const google::protobuf::MethodDescriptor& rpc) {
 }
 
 absl::StatusOr<const google::protobuf::MethodDescriptor*> RpcFor(
-    const google::protobuf::Message& request, const google::protobuf::Message& reply,
-    bool streams) {
+    const google::protobuf::Message& request) {
   const std::unique_ptr<google::protobuf::Message> copy(request.New());
   copy->CopyFrom(request);
   if (MakeStringsValid(copy.get()))
@@ -30,6 +30,13 @@ absl::StatusOr<const google::protobuf::MethodDescriptor*> RpcFor(
     if (rpcs.method(i)->input_type() == request.GetDescriptor()) rpc = rpcs.method(i);
   }
   CHECK(rpc != nullptr);
+  return rpc;
+}
+
+absl::StatusOr<const google::protobuf::MethodDescriptor*> RpcFor(
+    const google::protobuf::Message& request, const google::protobuf::Message& reply,
+    bool streams) {
+  ASSIGN_OR_RETURN(const auto* const rpc, RpcFor(request));
   CHECK(rpc->output_type() == reply.GetDescriptor());
   CHECK(rpc->server_streaming() == streams);
   return rpc;

@@ -20,7 +20,10 @@ const google::protobuf::ServiceDescriptor& AdminRpcs();
 std::string PathOf(const google::protobuf::MethodDescriptor& rpc);
 
 // The RPC that takes `request`. INVALID_ARGUMENT for a request that the member could not parse.
-// REQUIRES: there is one, and it answers with `reply` or a stream of it.
+// REQUIRES: there is one.
+absl::StatusOr<const google::protobuf::MethodDescriptor*> RpcFor(
+    const google::protobuf::Message& request);
+// The same. REQUIRES: the RPC answers with `reply` or a stream of it.
 absl::StatusOr<const google::protobuf::MethodDescriptor*> RpcFor(
     const google::protobuf::Message& request, const google::protobuf::Message& reply, bool streams);
 

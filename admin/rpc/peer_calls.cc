@@ -5,6 +5,7 @@
 
 #include "admin/rpc/admin.pb.h"
 #include "admin/rpc/client.h"
+#include "admin/rpc/wire_enums.h"
 #include "slots/base/host_port.h"
 #include "slots/base/status_macros.h"
 
@@ -40,13 +41,18 @@ absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::Node
 absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeInfo& member) {
   const auto reply = Ask<wire::SizesReply>(auth, member, wire::SizesRequest());
   if (!reply.ok()) return reply.status();
-  DataSizes sizes{.hash_slot_bytes = reply->hash_slot_bytes()};
+  DataSizes sizes{.hash_slot_bytes = reply->hash_slot_bytes(),
+                  .hash_slot_keys = reply->hash_slot_keys(),
+                  .hash_slot_expiring_keys = reply->hash_slot_expiring_keys(),
+                  .counted_bytes = reply->counted_bytes(),
+                  .limit = {reply->limit().maxmemory(), reply->limit().policy()},
+                  .own_limit = {reply->own_limit().maxmemory(), reply->own_limit().policy()}};
   for (const wire::DatabaseSize& database : reply->databases()) {
     if (!slots::IsWholeSlot(static_cast<int>(database.slot()))) {
       return absl::DataLossError("its answer names invalid slots");
     }
-    sizes.databases.push_back(
-        {static_cast<slots::Slot>(database.slot()), database.keys(), database.bytes()});
+    sizes.databases.push_back({static_cast<slots::Slot>(database.slot()), database.keys(),
+                               database.bytes(), database.expiring_keys()});
   }
   return sizes;
 }
@@ -88,6 +94,22 @@ absl::Status AskToDetach(bus::Authenticator& auth, const slots::NodeInfo& replic
   wire::DetachRequest request;
   request.set_node(replica.id.ToHex());
   return Ask<wire::DetachReply>(auth, replica, request).status();
+}
+
+absl::StatusOr<Outsider> AskOutsider(bus::Authenticator& auth, const std::string& host,
+                                     uint16_t bus_port) {
+  ASSIGN_OR_RETURN(const auto client, Dial(auth, host, bus_port, kPeerCallTimeout));
+  ASSIGN_OR_RETURN(const wire::ClusterStatus status, client->Status());
+  Outsider outsider;
+  for (const wire::Node& node : status.nodes()) {
+    outsider.slots |= slots::SlotSet::Parse(node.slots()).value_or(slots::SlotSet());
+    if (!node.myself()) continue;
+    outsider.info = {.id = slots::NodeId::FromHex(node.id()).value_or(slots::NodeId()),
+                     .zone = node.zone(),
+                     .arbiter = RoleOf(node) == NodeRole::kArbiter};
+    outsider.keys = node.keys();
+  }
+  return outsider;
 }
 
 absl::Status AskToTakeOver(bus::Authenticator& auth, const slots::NodeInfo& replica) {

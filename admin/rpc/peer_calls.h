@@ -30,6 +30,14 @@ absl::StatusOr<bool> AskHasOnlySharedPassword(bus::Authenticator& auth, const st
                                               uint16_t bus_port);
 // Runs ClusterControl::Detach on `replica`.
 absl::Status AskToDetach(bus::Authenticator& auth, const slots::NodeInfo& replica);
+// A node that need not be a member, as it describes itself.
+struct Outsider {
+  slots::NodeInfo info;  // Only its id, zone and `arbiter`.
+  slots::SlotSet slots;  // All that have an owner in its own cluster.
+  uint64_t keys = 0;
+};
+absl::StatusOr<Outsider> AskOutsider(bus::Authenticator& auth, const std::string& host,
+                                     uint16_t bus_port);
 // Runs Operations::Failover on `replica`, without force. It continues after a timeout.
 absl::Status AskToTakeOver(bus::Authenticator& auth, const slots::NodeInfo& replica);
 

@@ -215,7 +215,15 @@ wire::SizesReply ToWire(const DataSizes& sizes) {
     out->set_slot(database.slot);
     out->set_keys(database.keys);
     out->set_bytes(database.bytes);
+    out->set_expiring_keys(database.expiring_keys);
   }
+  reply.set_hash_slot_keys(sizes.hash_slot_keys);
+  reply.set_hash_slot_expiring_keys(sizes.hash_slot_expiring_keys);
+  reply.set_counted_bytes(sizes.counted_bytes);
+  reply.mutable_limit()->set_maxmemory(sizes.limit.maxmemory);
+  reply.mutable_limit()->set_policy(sizes.limit.policy);
+  reply.mutable_own_limit()->set_maxmemory(sizes.own_limit.maxmemory);
+  reply.mutable_own_limit()->set_policy(sizes.own_limit.policy);
   return reply;
 }
 

@@ -61,6 +61,9 @@ wire::ConfigReply ToWire(const ConfigReport& report) {
 
 wire::ChangeConfigReply ToWire(const node::SharedOutcome& outcome) {
   wire::ChangeConfigReply reply;
+  reply.set_user_rules(outcome.user_rules);
+  reply.set_user_passwords(outcome.user_passwords);
+  reply.set_created_user(outcome.created_user);
   for (const std::string& member : outcome.pending) reply.add_pending(member);
   for (const std::string& problem : outcome.problems) reply.add_problems(problem);
   for (const std::string& note : outcome.notes) reply.add_notes(note);

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "admin/operations/database_catalog.h"
+#include "admin/operations/eviction_guard.h"
 #include "admin/operations/rotate_secret.h"
 #include "admin/rpc/admin.pb.h"
 #include "admin/rpc/wire.h"
@@ -20,6 +21,14 @@ namespace {
 
 // A library's texts have to reach the voters.
 constexpr absl::Duration kLibrariesTimeout = absl::Seconds(30);
+
+// An RPC without a stream returns the reports of an EvictionGuard in its reply.
+template <typename Request, typename Reply>
+OperationEnvironment WarningInReply(const RunningCall& call, const Request& request, Reply* reply) {
+  return call.ForOperations(OnEvictionsOf(request), [reply](const ProgressReport& report) {
+    reply->add_warnings(report.text);
+  });
+}
 
 absl::Status FillDatabase(const RunningCall& call, const slots::DatabaseName& name,
                           wire::Database* out) {
@@ -45,10 +54,10 @@ absl::Status OnLimitDatabase(RunningCall& call, const wire::LimitDatabaseRequest
                              wire::LimitDatabaseReply* reply) {
   const slots::DatabaseName name = FromWire(request.name());
   DatabaseCatalog catalog(call.control());
-  if (request.isolated()) RETURN_IF_ERROR(catalog.IsolateUser(name));
   RETURN_IF_ERROR(catalog.LimitDatabase(
       name, request.has_maxmemory() ? std::optional(request.maxmemory()) : std::nullopt,
-      request.has_policy() ? std::optional(request.policy()) : std::nullopt));
+      request.has_policy() ? std::optional(request.policy()) : std::nullopt, request.isolated(),
+      WarningInReply(call, request, reply)));
   return FillDatabase(call, name, reply->mutable_database());
 }
 
@@ -80,10 +89,12 @@ absl::Status OnChangeConfig(RunningCall& call, const wire::ChangeConfigRequest& 
                             wire::ChangeConfigReply* reply) {
   ASSIGN_OR_RETURN(ConfigControl* const config, call.config());
   ASSIGN_OR_RETURN(auto edits, FromWire(request));
+  RETURN_IF_ERROR(
+      EvictionGuard(call.control(), WarningInReply(call, request, reply)).CheckEdits(edits));
   const auto cause = call.Explain(CauseScope::kConfig);
   call.audited = true;
   ASSIGN_OR_RETURN(const node::SharedOutcome outcome, config->Change(std::move(edits)));
-  *reply = ToWire(outcome);
+  reply->MergeFrom(ToWire(outcome));
   reply->set_bus_is_exposed(config->IsBusExposed());
   return absl::OkStatus();
 }

@@ -38,7 +38,8 @@ absl::Status CheckIsSelf(const RunningCall& call, const std::string& id) {
 }
 
 // Runs a change in several steps, and streams its progress. `detail` ends the cause of its events.
-absl::Status Operate(RunningCall& call, absl::FunctionRef<absl::Status(Operations&)> change,
+absl::Status Operate(RunningCall& call, OnEvictions on_evictions,
+                     absl::FunctionRef<absl::Status(Operations&)> change,
                      CauseScope scope = CauseScope::kLayout, std::string_view detail = {}) {
   if (call.state.changing.exchange(true)) {
     return absl::FailedPreconditionError(
@@ -52,10 +53,9 @@ absl::Status Operate(RunningCall& call, absl::FunctionRef<absl::Status(Operation
     wire::Progress progress = ToWire(report, *(view.ok() ? view->map : slots::SlotMap::Empty()));
     if (!call.Send(&progress)) gone = true;
   };
-  Operations operations(call.control(), {.now = call.state.options.now,
-                                         .sleep = call.state.options.sleep,
-                                         .cancelled = [&] { return gone || call.IsCancelled(); },
-                                         .report = send});
+  OperationEnvironment environment = call.ForOperations(on_evictions, send);
+  environment.cancelled = [&] { return gone || call.IsCancelled(); };
+  Operations operations(call.control(), environment);
   absl::Status status = change(operations);
   call.state.changing = false;
   return status;
@@ -72,7 +72,7 @@ absl::Status OnForm(RunningCall& call, const wire::FormRequest& request) {
   for (const wire::Address& address : request.others()) {
     ASSIGN_OR_RETURN(others.emplace_back(), ReadAddress(address));
   }
-  return Operate(call, [&](Operations& operations) {
+  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
     RETURN_IF_ERROR(operations.Form(others, static_cast<int>(request.replicas())));
     return AwaitAllMembers(call);
   });
@@ -80,35 +80,44 @@ absl::Status OnForm(RunningCall& call, const wire::FormRequest& request) {
 
 absl::Status OnAddNode(RunningCall& call, const wire::AddNodeRequest& request) {
   ASSIGN_OR_RETURN(const NodeAddress node, ReadAddress(request.node()));
-  return Operate(call, [&](Operations& operations) {
+  return Operate(call, OnEvictions::kIgnore, [&](Operations& operations) {
     RETURN_IF_ERROR(operations.AddNode(node, request.replica_of(), request.accept_data_loss()));
     return AwaitAllMembers(call);
   });
 }
 
 absl::Status OnRemoveNode(RunningCall& call, const wire::RemoveNodeRequest& request) {
-  return Operate(call, [&](Operations& operations) {
+  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
     return operations.RemoveNode(request.node(), request.accept_data_loss());
   });
 }
 
 absl::Status OnDrain(RunningCall& call, const wire::DrainRequest& request) {
-  return Operate(call, [&](Operations& operations) { return operations.Drain(request.node()); });
+  return Operate(call, OnEvictionsOf(request),
+                 [&](Operations& operations) { return operations.Drain(request.node()); });
 }
 
 absl::Status OnReshard(RunningCall& call, const wire::ReshardRequest& request) {
   call.dry_run |= request.dry_run();
   const int slots = static_cast<int>(std::min<uint32_t>(request.slots(), slots::kSlotCount + 1));
-  return Operate(call, [&](Operations& operations) {
+  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
     return operations.Reshard(request.to(), slots, {request.from().begin(), request.from().end()},
-                              call.dry_run);
+                              request.dry_run());
   });
+}
+
+absl::Status OnMoveSlots(RunningCall& call, const wire::MoveSlotsRequest& request) {
+  const slots::SlotSet named = slots::SlotSet::Parse(request.slots()).value_or(slots::SlotSet());
+  if (named.empty()) return absl::InvalidArgumentError("the request has no valid list of slots");
+  return Operate(call, OnEvictionsOf(request),
+                 [&](Operations& operations) { return operations.MoveSlots(request.to(), named); });
 }
 
 absl::Status OnRebalance(RunningCall& call, const wire::RebalanceRequest& request) {
   call.dry_run |= request.dry_run();
-  return Operate(call, [&](Operations& operations) {
-    return operations.Rebalance(ReadWeights(request), request.threshold_percent(), call.dry_run);
+  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
+    return operations.Rebalance(ReadWeights(request), request.threshold_percent(),
+                                request.dry_run());
   });
 }
 
@@ -119,13 +128,15 @@ absl::Status OnRebalanceByLoad(RunningCall& call, const wire::RebalanceByLoadReq
   const auto rebalance = [&](Operations& operations) {
     return operations.RebalanceByLoad(
         ReadWeights(request.options()),
-        {by_cpu ? LoadMetric::kCpu : LoadMetric::kMemory, percent, percent / 2}, call.dry_run);
+        {by_cpu ? LoadMetric::kCpu : LoadMetric::kMemory, percent, percent / 2},
+        request.options().dry_run());
   };
-  return Operate(call, rebalance, CauseScope::kLayout, by_cpu ? " --by cpu" : " --by memory");
+  return Operate(call, OnEvictionsOf(request.options()), rebalance, CauseScope::kLayout,
+                 by_cpu ? " --by cpu" : " --by memory");
 }
 
 absl::Status OnMoveDatabase(RunningCall& call, const wire::MoveDatabaseRequest& request) {
-  return Operate(call, [&](Operations& operations) {
+  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
     return operations.MoveDatabase(FromWire(request.name()), request.to());
   });
 }
@@ -134,17 +145,15 @@ absl::Status OnFailover(RunningCall& call, const wire::FailoverRequest& request)
   const auto fail_over = [&](Operations& operations) {
     return operations.Failover(request.force(), request.accept_data_loss());
   };
-  return Operate(call, fail_over, CauseScope::kFailover);
+  return Operate(call, OnEvictionsOf(request), fail_over, CauseScope::kFailover);
 }
 
 absl::Status OnTakeOver(RunningCall& call, const wire::TakeOverRequest& request,
                         wire::TakeOverReply*) {
   RETURN_IF_ERROR(CheckIsSelf(call, request.node()));
   const auto cause = call.control().Explain(CauseScope::kFailover, kDeclaredCause, {});
-  Operations operations(call.control(), {.now = call.state.options.now,
-                                         .sleep = call.state.options.sleep,
-                                         .cancelled = [&] { return call.IsCancelled(); },
-                                         .report = [](const ProgressReport&) {}});
+  Operations operations(call.control(),
+                        call.ForOperations(OnEvictions::kIgnore, [](const ProgressReport&) {}));
   return operations.Failover(/*force=*/false, /*accept_data_loss=*/false);
 }
 
@@ -197,7 +206,7 @@ absl::Status OnAnnounceStop(RunningCall& call, const wire::AnnounceStopRequest& 
 absl::Status OnUnblock(RunningCall& call, const wire::UnblockRequest&, wire::UnblockReply* reply) {
   UrgentControl* const urgent = call.state.options.urgent;
   if (urgent == nullptr) return absl::UnimplementedError("the node has no clients");
-  ASSIGN_OR_RETURN(const auto done, urgent->Unblock());
+  ASSIGN_OR_RETURN(const auto done, urgent->Unblock(call.dry_run));
   reply->set_killed_script(done.killed_script);
   reply->set_ended_pause(done.ended_pause);
   reply->set_maxclients(done.maxclients);
@@ -213,6 +222,7 @@ constexpr AdminMethod kMemberMethods[] = {
     {"RemoveNode", "cluster|forget cluster|migrateslots", Typed<OnRemoveNode>, "remove-node"},
     {"Drain", kMoveRights, Typed<OnDrain>, "drain"},
     {"Reshard", kMoveRights, Typed<OnReshard>, "reshard"},
+    {"MoveSlots", kMoveRights, Typed<OnMoveSlots>, "reshard"},
     {"Rebalance", kMoveRights, Typed<OnRebalance>, "rebalance"},
     {"RebalanceByLoad", kMoveRights, Typed<OnRebalanceByLoad>, "rebalance"},
     {"MoveDatabase", kMoveRights, Typed<OnMoveDatabase>, "database move"},

@@ -43,6 +43,16 @@ bool RunningCall::Send(google::protobuf::Message* reply) {
   return caller.send(reply->SerializeAsString());
 }
 
+OperationEnvironment RunningCall::ForOperations(
+    OnEvictions on_evictions, std::function<void(const ProgressReport&)> report) const {
+  return {.now = state.options.now,
+          .sleep = state.options.sleep,
+          .cancelled = [this] { return IsCancelled(); },
+          .report = std::move(report),
+          .on_evictions = on_evictions,
+          .rehearses = dry_run};
+}
+
 absl::Status RunningCall::Parse(const std::string& bytes, google::protobuf::Message* request) {
   if (!request->ParseFromString(bytes))
     return absl::InvalidArgumentError(StrCat("the request for ", method.name, " is malformed"));
@@ -68,7 +78,8 @@ void RunningCall::Audit(std::string_view remark) {
 }
 
 absl::StatusOr<const AdminMethod*> FindAdminMethod(std::string_view name) {
-  for (const auto methods : {ReadingMethods(), MemberMethods(), CatalogMethods()}) {
+  for (const auto methods :
+       {ReadingMethods(), MemberMethods(), CatalogMethods(), DryRunMethods()}) {
     const auto* const found = std::ranges::find(methods, name, &AdminMethod::name);
     if (found != methods.end()) return found;
   }

@@ -5,12 +5,14 @@
 #define SLOTMESH_ADMIN_SERVICE_METHOD_H_
 
 #include <atomic>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
 
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
+#include "admin/operations/operation.h"
 #include "admin/service/planned_stop.h"
 #include "admin/service/service.h"
 #include "google/protobuf/message.h"
@@ -53,6 +55,9 @@ struct RunningCall {
   bool Sleep(absl::Duration duration) const;
   // Returns false if the caller has gone.
   bool Send(google::protobuf::Message* reply);
+  // Makes operations use this call's clock, and end with it.
+  OperationEnvironment ForOperations(OnEvictions on_evictions,
+                                     std::function<void(const ProgressReport&)> report) const;
   // Parses the request, and notes its arguments for Audit().
   absl::Status Parse(const std::string& bytes, google::protobuf::Message* request);
 
@@ -69,6 +74,11 @@ struct RunningCall {
   bool has_replied = false;
   std::string arguments = {};  // Each begins with a space.
 };
+
+template <typename Request>
+OnEvictions OnEvictionsOf(const Request& request) {
+  return request.refuse_evictions() ? OnEvictions::kRefuse : OnEvictions::kWarn;
+}
 
 template <typename Request, typename Reply>
 absl::Status RunHandler(absl::Status (*handler)(RunningCall&, const Request&, Reply*),
@@ -99,6 +109,7 @@ absl::Status Typed(RunningCall& call, const std::string& bytes) {
 absl::Span<const AdminMethod> ReadingMethods();
 absl::Span<const AdminMethod> MemberMethods();
 absl::Span<const AdminMethod> CatalogMethods();
+absl::Span<const AdminMethod> DryRunMethods();
 
 // UNIMPLEMENTED if there is no such method.
 absl::StatusOr<const AdminMethod*> FindAdminMethod(std::string_view name);

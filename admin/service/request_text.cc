@@ -56,6 +56,7 @@ struct ArgumentsWriter {
     message.GetReflection()->ListFields(message, &fields);
     for (const FieldDescriptor* const field : fields) {
       if (field->type() == FieldDescriptor::TYPE_BYTES) continue;
+      if (field->name() == "refuse_evictions") continue;  // The tool sets it by default.
       const bool repeated = field->is_repeated();
       const int count = repeated ? message.GetReflection()->FieldSize(message, field) : 1;
       for (int i = 0; i < count && text.size() <= kArgumentsTextBytesMax; ++i)

@@ -17,6 +17,7 @@
 #include "admin/load/events.h"
 #include "admin/view/cluster_control.h"
 #include "admin/view/config_control.h"
+#include "admin/view/rehearsal.h"
 #include "admin/view/urgent_control.h"
 #include "gossip/bus/auth.h"
 #include "gossip/bus/frame.h"
@@ -41,6 +42,8 @@ struct AdminServiceOptions {
   // Returns why the node would not start again. It may block. Any thread calls these two.
   std::function<absl::Status()> check_restart = [] { return absl::OkStatus(); };
   std::function<void(const std::string&)> log = [](const std::string&) {};
+  // Any thread calls it. Null: DryRun is UNIMPLEMENTED.
+  std::function<Rehearsal(const Rehearsal::OnStep&)> rehearse = nullptr;
 };
 
 // The other end of one call, on either transport.

@@ -38,6 +38,16 @@ TEST(AdminRights, EachEditNeedsItsOwn) {
   }
 }
 
+TEST(AdminRights, ADryRunNeedsThoseOfItsChange) {
+  wire::DryRunRequest request;
+  request.set_method("Failover");
+  EXPECT_THAT(*RightsFor("DryRun", request.SerializeAsString()), ElementsAre("cluster|failover"));
+  for (const char* const no_change : {"DryRun", "Status", "Other"}) {
+    request.set_method(no_change);
+    EXPECT_THAT(*RightsFor("DryRun", request.SerializeAsString()), ElementsAre("acl|setuser"));
+  }
+}
+
 TEST(AdminRights, AnEmptyOrMalformedChangeNeedsAnAdministrator) {
   EXPECT_THAT(RightsForKinds({}), ElementsAre("acl|setuser"));
   EXPECT_THAT(*RightsFor("ChangeConfig", "\xff"), ElementsAre("acl|setuser"));

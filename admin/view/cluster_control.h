@@ -38,12 +38,19 @@ struct DatabaseSize {
   slots::Slot slot = 0;
   uint64_t keys = 0;
   uint64_t bytes = 0;
+  uint64_t expiring_keys = 0;
 };
 
 // The data in one member's memory.
 struct DataSizes {
   uint64_t hash_slot_bytes = 0;         // An estimate for all keys outside whole databases.
   std::vector<DatabaseSize> databases;  // Whole databases. One that is not listed is empty.
+  // An older release leaves the following empty.
+  uint64_t hash_slot_keys = 0;
+  uint64_t hash_slot_expiring_keys = 0;
+  uint64_t counted_bytes = 0;           // The memory that counts against maxmemory.
+  slots::DatabaseLimit limit = {};      // maxmemory and maxmemory-policy.
+  slots::DatabaseLimit own_limit = {};  // The same without the cluster's shared settings.
 };
 
 struct MoveTotals {

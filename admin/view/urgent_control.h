@@ -46,8 +46,8 @@ class UrgentControl {
   virtual absl::StatusOr<ClusterView> View() = 0;
   virtual absl::StatusOr<MemberSettings> Settings() = 0;
   // Kills a busy script or function, ends a CLIENT PAUSE, and raises a maxclients that is reached.
-  // FAILED_PRECONDITION if what keeps the node busy cannot be killed.
-  virtual absl::StatusOr<Unblocked> Unblock() = 0;
+  // FAILED_PRECONDITION if what keeps the node busy cannot be killed. A dry run only reports.
+  virtual absl::StatusOr<Unblocked> Unblock(bool dry_run) = 0;
 };
 
 }  // namespace slotmesh::admin

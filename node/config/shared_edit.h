@@ -38,6 +38,10 @@ struct SharedOutcome {
   std::vector<std::string> pending;   // The members that have not confirmed the change.
   std::vector<std::string> problems;  // "MEMBER: what it cannot apply, and why".
   std::vector<std::string> notes;     // Sentences on side effects of the change.
+  // The result of the last kSetUser.
+  std::string user_rules = {};  // Without passwords.
+  uint32_t user_passwords = 0;
+  bool created_user = false;
 };
 
 }  // namespace slotmesh::node

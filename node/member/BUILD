@@ -48,6 +48,7 @@ cc_folder(
         "//node/process",
         "//node/registry",
         "//node/replication",
+        "//node/resp",
         "//node/stats",
         "//node/threads",
         "//node/tls",

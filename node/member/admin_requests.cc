@@ -5,8 +5,11 @@
 
 #include "admin/declared/declaration.h"
 #include "admin/view/standing.h"
+#include "node/cluster/control/control_io.h"
 #include "node/cluster/link/peers.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
+#include "slots/ledger/state.h"
 
 namespace slotmesh::node {
 namespace {
@@ -106,6 +109,38 @@ absl::StatusOr<admin::MoveState> FindMoveState(
     if (move.id == id) return move;
   }
   return UnknownMove(id);
+}
+
+absl::Status LibrariesAreNotShared() {
+  return absl::FailedPreconditionError(
+      "this node decides about its libraries alone (cluster-functions no): use FUNCTION on "
+      "each node");
+}
+
+absl::Status CheckCanDecide(const ClusterPicture& picture) {
+  if (picture.has_majority && picture.remembered == nullptr && !picture.map->data().nodes.empty())
+    return absl::OkStatus();
+  return absl::UnavailableError("the cluster cannot decide: no majority of the voters answers");
+}
+
+absl::StatusOr<ClusterPicture> PictureAfter(ClusterPicture picture, const ledger::Change& change) {
+  RETURN_IF_ERROR(CheckCanDecide(picture));
+  if (ledger::SinceProtocol(change) > picture.protocol)
+    return absl::FailedPreconditionError(
+        "a member runs an older release: upgrade all members first");
+  ledger::State state = ledger::State::Of(picture.decided);
+  // The leader takes a member's vote before it lets the member leave.
+  if (const auto* const left = std::get_if<ledger::MemberLeft>(&change)) {
+    ledger::VotersChanged others;
+    for (const ledger::NodeBoot& member : state.view().members) {
+      if (member.node != left->member.node) others.voters = {member.node};
+    }
+    state.Apply({.change = others});
+  }
+  RETURN_IF_ERROR(StatusOfOutcome(state.Apply({.change = change})));
+  picture.decided = state.SharedView();
+  picture.map = state.map();
+  return picture;
 }
 
 }  // namespace slotmesh::node

@@ -57,6 +57,13 @@ absl::StatusOr<admin::MoveState> FindMoveState(
     const ledger::View& decided, const slots::PlanId& plan,
     absl::FunctionRef<std::vector<admin::MoveState>()> running_moves);
 
+absl::Status LibrariesAreNotShared();
+
+// Fails unless a proposal of this node could be decided now.
+absl::Status CheckCanDecide(const ClusterPicture& picture);
+// Returns `picture` as it would be once the ledger has committed `change`, or the ledger's refusal.
+absl::StatusOr<ClusterPicture> PictureAfter(ClusterPicture picture, const ledger::Change& change);
+
 }  // namespace slotmesh::node
 
 #endif  // SLOTMESH_NODE_MEMBER_ADMIN_REQUESTS_H_

@@ -32,6 +32,8 @@ Administration::Administration(const MemberEnvironment& env, bus::Authenticator&
                .close_open_bus =
                    std::bind_front(&Administration::CloseBus, this, /*only_if_open=*/true),
                .bus_is_exposed = IsBusExposed(env.engine.config)}),
+      rehearsed_{env,       family,  auth,
+                 *control_, config_, [this]() -> const MemberConfig& { return *shared_; }},
       service_(admin::MakeAdminService(control_.get(), &auth, ServiceOptions(boot))) {}
 
 admin::AdminServiceOptions Administration::ServiceOptions(slots::BootId boot) {
@@ -50,7 +52,12 @@ admin::AdminServiceOptions Administration::ServiceOptions(slots::BootId boot) {
           .urgent = &urgent_,
           .config = &config_,
           .check_restart = env_.check_restart,
-          .log = [this](const std::string& line) { env_.log.Warning(line); }};
+          .log = [this](const std::string& line) { env_.log.Warning(line); },
+          .rehearse =
+              [this](const admin::Rehearsal::OnStep& would) {
+                return admin::Rehearsal{RehearseCluster(rehearsed_, would),
+                                        RehearseConfig(rehearsed_, would)};
+              }};
 }
 
 void Administration::Attach(ControlDriver& driver, ClusterObserver& observer, MemberConfig& shared,

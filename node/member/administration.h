@@ -15,6 +15,7 @@
 #include "node/member/cluster_observer.h"
 #include "node/member/config_admin.h"
 #include "node/member/member_environment.h"
+#include "node/member/rehearsals.h"
 #include "node/member/urgent_admin.h"
 
 namespace slotmesh::node {
@@ -50,6 +51,7 @@ class Administration {
   const std::unique_ptr<ClusterAdmin> control_;
   UrgentAdmin urgent_;
   ConfigAdmin config_;
+  const RehearsedMember rehearsed_;
   const std::unique_ptr<admin::AdminService> service_;
 };
 

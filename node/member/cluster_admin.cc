@@ -145,8 +145,7 @@ class Admin : public ClusterAdmin {
   using Decide = std::function<void(ClusterState&, functions::ClusterLibraries&,
                                     functions::LibraryAuthority::Done)>;
   absl::Status ChangeLibraries(Decide decide, absl::Duration timeout);
-  template <typename Change>
-  absl::Status DecideDatabase(Change change, absl::Duration timeout) {
+  absl::Status DecideDatabase(ledger::Change change, absl::Duration timeout) {
     return AwaitDecision(
         [this, change = std::move(change)](ClusterState& state, ControlLink::Done done) {
           ChangeDatabase(env_.engine, state, change, std::move(done));
@@ -323,7 +322,7 @@ absl::StatusOr<admin::DataSizes> Admin::SizesOf(const slots::NodeId& node) {
   if (!other.ok()) return other.status();
   if (other->has_value()) return admin::AskSizes(deps_.auth, **other);
   return OnEngine<admin::DataSizes>(
-      [this](ClusterState&) { return MeasureData(env_.engine.keyspace); });
+      [this](ClusterState&) { return MeasureData(env_.engine, env_.settings); });
 }
 
 absl::Status Admin::GiveUpShard(const slots::NodeId& primary, absl::Duration timeout) {
@@ -455,9 +454,7 @@ absl::Status Admin::ChangeLibraries(Decide decide, absl::Duration timeout) {
           return done(absl::UnavailableError("the node is still starting"));
         }
         if (shared_libraries_ == nullptr) {
-          return done(absl::FailedPreconditionError(
-              "this node decides about its libraries alone (cluster-functions no): use FUNCTION on "
-              "each node"));
+          return done(LibrariesAreNotShared());
         }
         decide(state, *shared_libraries_, std::move(done));
       },

@@ -5,8 +5,8 @@
 #include "absl/strings/str_join.h"
 #include "node/acl/password.h"
 #include "node/cluster/shared/lockout.h"
+#include "node/cluster/shared/user_record.h"
 #include "node/engine/access_control.h"
-#include "node/member/member_settings.h"
 #include "slots/base/strings.h"
 #include "slots/encoding.h"
 

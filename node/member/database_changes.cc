@@ -2,11 +2,13 @@
 
 #include <string>
 #include <utility>
+#include <variant>
 
 #include "node/cluster/single/placement.h"
 #include "node/config/maxmemory_policy.h"
 #include "node/engine/all_nodes.h"
 #include "node/member/used_bytes.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -32,47 +34,38 @@ absl::Status CheckMayCreate(const Engine& engine, const ClusterState& state) {
   return absl::OkStatus();
 }
 
-void ProposeAndSpread(Engine& engine, ClusterState& state, ledger::Change change,
-                      ControlLink::Done done) {
+}  // namespace
+
+absl::StatusOr<ledger::Change> PrepareDatabaseChange(const Engine& engine,
+                                                     const ClusterState& state,
+                                                     ledger::Change change) {
+  if (const auto* const limited = std::get_if<ledger::DatabaseLimited>(&change))
+    RETURN_IF_ERROR(CheckPolicy(limited->limit.policy));
+  if (const auto* const changed = std::get_if<ledger::NamespaceChanged>(&change)) {
+    RETURN_IF_ERROR(CheckPolicy(changed->record.limit.policy));
+    RETURN_IF_ERROR(CheckMayCreate(engine, state));
+  }
+  auto* const created = std::get_if<ledger::DatabaseCreated>(&change);
+  if (created == nullptr) return change;
+  RETURN_IF_ERROR(CheckPolicy(created->limit.policy));
+  RETURN_IF_ERROR(CheckMayCreate(engine, state));
+  if (!created->shard.is_zero()) return change;
+  const slots::ShardInfo* const shard = LeastLoadedShard(
+      state.picture(), [&](const slots::NodeId& node) { return UsedBytesOf(engine, state, node); });
+  if (shard == nullptr) return absl::FailedPreconditionError("no shard has a live primary");
+  created->shard = shard->id;
+  return change;
+}
+
+void ChangeDatabase(Engine& engine, ClusterState& state, ledger::Change change,
+                    ControlLink::Done done) {
+  absl::StatusOr<ledger::Change> prepared = PrepareDatabaseChange(engine, state, std::move(change));
+  if (!prepared.ok()) return done(prepared.status());
   state.link().Propose(
-      std::move(change), [&engine, &state, done = std::move(done)](const absl::Status& status) {
+      *std::move(prepared), [&engine, &state, done = std::move(done)](const absl::Status& status) {
         if (!status.ok() || engine.all_nodes == nullptr) return done(status);
         engine.all_nodes->AwaitMapKnown(state.map().version(), [done] { done(absl::OkStatus()); });
       });
-}
-
-}  // namespace
-
-void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseCreated change,
-                    ControlLink::Done done) {
-  if (auto status = CheckPolicy(change.limit.policy); !status.ok()) return done(status);
-  if (auto status = CheckMayCreate(engine, state); !status.ok()) return done(status);
-  if (change.shard.is_zero()) {
-    const slots::ShardInfo* const shard = LeastLoadedShard(
-        state.picture(),
-        [&](const slots::NodeId& node) { return UsedBytesOf(engine, state, node); });
-    if (shard == nullptr) return done(absl::FailedPreconditionError("no shard has a live primary"));
-    change.shard = shard->id;
-  }
-  ProposeAndSpread(engine, state, std::move(change), std::move(done));
-}
-
-void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseLimited change,
-                    ControlLink::Done done) {
-  if (auto status = CheckPolicy(change.limit.policy); !status.ok()) return done(status);
-  ProposeAndSpread(engine, state, std::move(change), std::move(done));
-}
-
-void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseDeleted change,
-                    ControlLink::Done done) {
-  ProposeAndSpread(engine, state, std::move(change), std::move(done));
-}
-
-void ChangeDatabase(Engine& engine, ClusterState& state, ledger::NamespaceChanged change,
-                    ControlLink::Done done) {
-  if (auto status = CheckPolicy(change.record.limit.policy); !status.ok()) return done(status);
-  if (auto status = CheckMayCreate(engine, state); !status.ok()) return done(status);
-  ProposeAndSpread(engine, state, std::move(change), std::move(done));
 }
 
 }  // namespace slotmesh::node

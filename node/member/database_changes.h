@@ -12,14 +12,12 @@
 
 namespace slotmesh::node {
 
-// A zero `change.shard` stands for the shard with the least load.
-void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseCreated change,
-                    ControlLink::Done done);
-void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseLimited change,
-                    ControlLink::Done done);
-void ChangeDatabase(Engine& engine, ClusterState& state, ledger::DatabaseDeleted change,
-                    ControlLink::Done done);
-void ChangeDatabase(Engine& engine, ClusterState& state, ledger::NamespaceChanged change,
+// Makes the checks that the ledger does not make. A new database with a zero shard gets the shard
+// with the least load.
+absl::StatusOr<ledger::Change> PrepareDatabaseChange(const Engine& engine,
+                                                     const ClusterState& state,
+                                                     ledger::Change change);
+void ChangeDatabase(Engine& engine, ClusterState& state, ledger::Change change,
                     ControlLink::Done done);
 
 }  // namespace slotmesh::node

@@ -5,9 +5,9 @@
 #include <vector>
 
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "node/acl/password.h"
 #include "node/cluster/shared/lockout.h"
+#include "node/cluster/shared/user_record.h"
 #include "slots/base/strings.h"
 #include "slots/encoding.h"
 
@@ -37,12 +37,6 @@ uint32_t DigestOfWords(std::string_view key, std::vector<std::string> words) {
 }
 
 }  // namespace
-
-std::vector<std::string> RulesWithoutPasswords(const AclUser& user) {
-  std::vector<std::string> rules = absl::StrSplit(user.Describe(), ' ');
-  std::erase_if(rules, [](const std::string& word) { return word.starts_with('#'); });
-  return rules;
-}
 
 admin::MemberSettings GatherMemberSettings(const ConfigStore& settings, const AccessControl& access,
                                            std::string_view secret) {

@@ -14,9 +14,6 @@
 
 namespace slotmesh::node {
 
-// The words of AclUser::Describe(), without the hashes of passwords.
-std::vector<std::string> RulesWithoutPasswords(const AclUser& user);
-
 // `secret` keys the digests of passwords, so that nobody can test a guess against them without it.
 // If it is empty, the result says nothing about passwords.
 admin::MemberSettings GatherMemberSettings(const ConfigStore& settings, const AccessControl& access,

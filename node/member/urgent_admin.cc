@@ -58,7 +58,7 @@ absl::StatusOr<admin::MemberSettings> UrgentAdmin::Settings() {
       UntilStuck());
 }
 
-absl::StatusOr<bool> UrgentAdmin::KillScript() {
+absl::StatusOr<bool> UrgentAdmin::KillScript(bool dry_run) {
   ScriptRun* const run = env_.engine.script;
   if (run == nullptr) return false;
   if (!run->busy_error.empty()) {
@@ -67,15 +67,16 @@ absl::StatusOr<bool> UrgentAdmin::KillScript() {
   if (run->wrote) {
     return absl::FailedPreconditionError("the busy script has written, so it cannot be killed");
   }
+  if (dry_run) return true;
   run->killed = true;
   env_.log.Notice("slotmesh unblock has killed the busy script.");
   return true;
 }
 
-absl::StatusOr<admin::Unblocked> UrgentAdmin::AdmitClients() {
+absl::StatusOr<admin::Unblocked> UrgentAdmin::AdmitClients(bool dry_run) {
   Engine& engine = env_.engine;
   admin::Unblocked done{.ended_pause = ClientPauseOf(engine) != Pause::Kind::kNone};
-  if (done.ended_pause) {
+  if (done.ended_pause && !dry_run) {
     engine.pause.Lift(Pause::Purpose::kClients);
     FollowPause(engine);
     engine.parking.Release(
@@ -86,6 +87,7 @@ absl::StatusOr<admin::Unblocked> UrgentAdmin::AdmitClients() {
   // The limit may have been lowered below the number of clients.
   const uint64_t reached = std::max<uint64_t>(engine.config.maxclients, env_.clients.size());
   done.maxclients = reached + std::max(reached / 2, kClientsAddedMin);
+  if (dry_run) return done;
   const std::string limit = StrCat(done.maxclients);
   const absl::Status raised =
       env_.settings.Set(std::array<std::string_view, 2>{"maxclients", limit});
@@ -98,12 +100,12 @@ absl::StatusOr<admin::Unblocked> UrgentAdmin::AdmitClients() {
 }
 
 // A change of the settings notifies modules, so it has to wait until the script has ended.
-absl::StatusOr<admin::Unblocked> UrgentAdmin::Unblock() {
-  const absl::StatusOr<bool> killed =
-      env_.executor.Call<absl::StatusOr<bool>>([this] { return KillScript(); }, UntilStuck());
+absl::StatusOr<admin::Unblocked> UrgentAdmin::Unblock(bool dry_run) {
+  const absl::StatusOr<bool> killed = env_.executor.Call<absl::StatusOr<bool>>(
+      [this, dry_run] { return KillScript(dry_run); }, UntilStuck());
   if (!killed.ok()) return killed.status();
-  auto done =
-      env_.executor.Call<absl::StatusOr<admin::Unblocked>>([this] { return AdmitClients(); });
+  auto done = env_.executor.Call<absl::StatusOr<admin::Unblocked>>(
+      [this, dry_run] { return AdmitClients(dry_run); }, {.urgent = dry_run});
   if (done.ok()) done->killed_script = *killed;
   return done;
 }

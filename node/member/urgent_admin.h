@@ -28,14 +28,14 @@ class UrgentAdmin : public admin::UrgentControl {
 
   absl::StatusOr<admin::ClusterView> View() override;
   absl::StatusOr<admin::MemberSettings> Settings() override;
-  absl::StatusOr<admin::Unblocked> Unblock() override;
+  absl::StatusOr<admin::Unblocked> Unblock(bool dry_run) override;
 
  private:
   // The options of an urgent call that times out once the engine counts as stuck.
   EngineCallOptions UntilStuck();
   absl::Duration Uptime() const;
-  absl::StatusOr<bool> KillScript();
-  absl::StatusOr<admin::Unblocked> AdmitClients();
+  absl::StatusOr<bool> KillScript(bool dry_run);
+  absl::StatusOr<admin::Unblocked> AdmitClients(bool dry_run);
 
   const MemberEnvironment& env_;
   const bus::Authenticator& auth_;

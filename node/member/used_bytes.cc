@@ -4,6 +4,8 @@
 #include <random>
 
 #include "admin/view/health_report.h"
+#include "node/engine/memory_limit.h"
+#include "node/resp/numbers.h"
 
 namespace slotmesh::node {
 namespace {
@@ -32,19 +34,25 @@ std::optional<uint64_t> UsedBytesOf(const Engine& engine, const ClusterState& st
   return report->memory_bytes;
 }
 
-admin::DataSizes MeasureData(const Keyspace& keyspace) {
-  admin::DataSizes sizes;
+admin::DataSizes MeasureData(const Engine& engine, const ConfigStore& settings) {
+  const Keyspace& keyspace = engine.keyspace;
   const uint64_t ordinary_keys = keyspace.ordinary_size();
+  admin::DataSizes sizes{.hash_slot_keys = ordinary_keys,
+                         .counted_bytes = engine.memory_limit->counted_bytes(),
+                         .limit = {engine.config.maxmemory, settings.Value("maxmemory-policy")},
+                         .own_limit = {ParseMemory(settings.OwnValue("maxmemory")).value_or(0),
+                                       settings.OwnValue("maxmemory-policy")}};
   for (const int index : keyspace.indexes()) {
     const Database& database = keyspace.database(index);
     if (database.size() == 0) continue;
     if (database.whole()) {
-      sizes.databases.push_back(
-          {static_cast<slots::Slot>(index), database.size(), database.bytes()});
+      sizes.databases.push_back({static_cast<slots::Slot>(index), database.size(), database.bytes(),
+                                 database.expiring()});
     } else {
       const uint64_t samples =
           std::max<uint64_t>(1, kSampledKeys * database.size() / ordinary_keys);
       sizes.hash_slot_bytes += EstimateBytes(database, index, samples);
+      sizes.hash_slot_expiring_keys += database.expiring();
     }
   }
   return sizes;

@@ -9,8 +9,8 @@
 
 #include "admin/view/cluster_control.h"
 #include "node/cluster/serving/cluster_state.h"
+#include "node/config/config_store.h"
 #include "node/engine/engine.h"
-#include "node/keyspace/keyspace.h"
 #include "slots/ids.h"
 
 namespace slotmesh::node {
@@ -20,7 +20,7 @@ std::optional<uint64_t> UsedBytesOf(const Engine& engine, const ClusterState& st
                                     const slots::NodeId& member);
 
 // The bytes of hash slots are extrapolated from a sample. Unchanged data gives the same result.
-admin::DataSizes MeasureData(const Keyspace& keyspace);
+admin::DataSizes MeasureData(const Engine& engine, const ConfigStore& settings);
 
 }  // namespace slotmesh::node
 

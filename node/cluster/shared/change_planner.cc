@@ -108,6 +108,9 @@ absl::Status ChangePlanner::SetUser(const SharedEdit& edit) {
   if (user.ok())
     user = WithRules(*user, std::vector<std::string_view>(edit.words.begin(), edit.words.end()));
   if (!user.ok()) return user.status();
+  planned_.outcome.user_rules = absl::StrJoin(RulesWithoutPasswords(*user), " ");
+  planned_.outcome.user_passwords = static_cast<uint32_t>(user->password_hashes().size());
+  planned_.outcome.created_user = draft_.User(edit.name) == nullptr;
   draft_.PutUser(*user, request);
   // The setting must not go on showing a password that no longer works.
   const ConfigRecord* const shown = draft_.Find(ConfigKind::kSetting, kRequirepass);

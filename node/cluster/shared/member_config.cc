@@ -136,6 +136,18 @@ void MemberConfig::FailFirst(const absl::Status& status) {
   done(status);
 }
 
+absl::StatusOr<PlannedChange> MemberConfig::Plan(const std::vector<SharedEdit>& edits,
+                                                 bool is_current) const {
+  const ClusterPicture& picture = deps_.state.picture();
+  const PlanningInput input{.stored = *picture.config.stored,
+                            .engine = deps_.engine,
+                            .settings = deps_.settings,
+                            .has_replicas = HasReplicas(*picture.map),
+                            .draw_secret = deps_.draw_secret,
+                            .is_current = is_current};
+  return PlanChange(input, edits);
+}
+
 bool MemberConfig::ProposeFirst() {
   Waiting& first = waiting_.front();
   const ClusterPicture& picture = deps_.state.picture();
@@ -156,13 +168,7 @@ bool MemberConfig::ProposeFirst() {
         "settings. Try again");
   }
   if (status.ok() && !current && !clears) return false;
-  const PlanningInput input{.stored = *config.stored,
-                            .engine = deps_.engine,
-                            .settings = deps_.settings,
-                            .has_replicas = HasReplicas(*picture.map),
-                            .draw_secret = deps_.draw_secret,
-                            .is_current = current};
-  absl::StatusOr<PlannedChange> planned = status.ok() ? PlanChange(input, first.edits) : status;
+  absl::StatusOr<PlannedChange> planned = status.ok() ? Plan(first.edits, current) : status;
   if (!planned.ok()) {
     FailFirst(planned.status());
     return true;

@@ -48,6 +48,8 @@ class MemberConfig : public SharedChanges {
   void Step();
 
   void Submit(std::vector<SharedEdit> edits, Done done) override;
+  // Plans the edits on the state that this node has, and proposes nothing.
+  absl::StatusOr<PlannedChange> Plan(const std::vector<SharedEdit>& edits, bool is_current) const;
   // Calls `done` when the live members have the map and what is shared, or have had their time.
   void AwaitApplied(std::function<void()> done);
   // FAILED_PRECONDITION while a member runs a release without the shared configuration.

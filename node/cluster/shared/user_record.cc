@@ -54,4 +54,10 @@ RecordedUser UserOfRecord(const ConfigRecord& record, const AclEnvironment& envi
   return result;
 }
 
+std::vector<std::string> RulesWithoutPasswords(const AclUser& user) {
+  std::vector<std::string> rules = absl::StrSplit(user.Describe(), ' ');
+  std::erase_if(rules, [](const std::string& word) { return word.starts_with('#'); });
+  return rules;
+}
+
 }  // namespace slotmesh::node

@@ -3,6 +3,7 @@
 #define SLOTMESH_NODE_CLUSTER_SHARED_USER_RECORD_H_
 
 #include <string>
+#include <vector>
 
 #include "node/acl/user.h"
 #include "node/cluster/link/shared_config.h"
@@ -18,6 +19,9 @@ struct RecordedUser {
 // Leaves out the rules for commands and categories that this node lacks, such as a module's. Any
 // other rule that the node cannot read disables the user.
 RecordedUser UserOfRecord(const ConfigRecord& record, const AclEnvironment& environment);
+
+// The words of AclUser::Describe(), without the hashes of passwords.
+std::vector<std::string> RulesWithoutPasswords(const AclUser& user);
 
 }  // namespace slotmesh::node
 
