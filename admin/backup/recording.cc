@@ -9,6 +9,7 @@
 #include "admin/rpc/config_edits.h"
 #include "admin/store/object_store.h"
 #include "admin/view/info_fields.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 
@@ -74,18 +75,23 @@ absl::StatusOr<std::string> Recording::ChangeServer(const Settings& settings) co
              : absl::StrCat("the node forgets this change when it restarts. ", written.message());
 }
 
-absl::StatusOr<std::string> Recording::Change(const Settings& settings) {
-  const absl::StatusOr<backup::Layout> layout = finder_.Ask();
-  if (!layout.ok()) return layout.status();
-  if (!layout->clustered) return ChangeServer(settings);
-  const absl::StatusOr<Session> session = connect_();
-  if (!session.ok()) return session.status();
+absl::StatusOr<std::optional<wire::ChangeConfigRequest>> Recording::RequestFor(
+    const Settings& settings) {
+  ASSIGN_OR_RETURN(const backup::Layout layout, finder_.Ask());
+  if (!layout.clustered) return std::nullopt;
   wire::ChangeConfigRequest request;
   for (const auto& [name, value] : settings) {
     AddEdit(value.has_value() ? ConfigEdit::SET_SETTING : ConfigEdit::RESET_SETTING, name, &request)
         .set_value(value.value_or(""));
   }
-  const auto reply = session->client->Call<wire::ChangeConfigReply>(request);
+  return request;
+}
+
+absl::StatusOr<std::string> Recording::Change(const Settings& settings) {
+  ASSIGN_OR_RETURN(const auto request, RequestFor(settings));
+  if (!request.has_value()) return ChangeServer(settings);
+  ASSIGN_OR_RETURN(const Session session, connect_());
+  const auto reply = session.client->Call<wire::ChangeConfigReply>(*request);
   if (!reply.ok()) return reply.status();
   return absl::StrJoin(Shortfalls(*reply), " ");
 }

@@ -52,6 +52,8 @@ class Recording {
                       const std::string& subcommand) const;
   // The values of all directives backup-* on one node.
   absl::StatusOr<Settings> AskSettings() const;
+  // The request that Change() sends to a cluster. Absent for a standalone node.
+  absl::StatusOr<std::optional<wire::ChangeConfigRequest>> RequestFor(const Settings& settings);
   // Returns a warning, or nothing.
   absl::StatusOr<std::string> Change(const Settings& settings);
 

@@ -1,6 +1,8 @@
 // Tests the rules for every subcommand. The tests walk the declarations, so they cover new ones.
 #include "admin/cli/commands.h"
 
+#include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <string>
@@ -126,6 +128,37 @@ TEST_F(CommandsTest, EveryOptionHasHelpAndRefersOnlyToOptionsThatExist) {
       EXPECT_TRUE(names.contains(option.needs) && names.contains(option.excludes));
     }
   }
+}
+
+TEST_F(CommandsTest, EveryCommandThatChangesSomethingHasADryRunOrAReason) {
+  const std::map<std::string, std::string> reasons = {
+      {"backup now", "It only reads the cluster, and adds to a repository."},
+      {"call", "It sends any client command, as redis-cli does."},
+      {"check-aof", "It changes a file and no cluster, and only checks by default."},
+      {"dev up", "It starts trial processes on this machine."},
+      {"dev down", "It stops them."},
+      {"pod-stop", "Kubernetes runs it, and then stops the pod in any case."},
+      {"pod-zone", "It only writes a file of its pod."}};
+  for (const Leaf& leaf : leaves_) {
+    if (leaf.command.read_only) continue;
+    const std::string name = absl::StrJoin(leaf.path, " ");
+    EXPECT_EQ(std::ranges::count(leaf.command.options, "--dry-run", &Option::name),
+              reasons.contains(name) ? 0 : 1)
+        << name;
+  }
+}
+
+// Like a member of an older release, a FakeNode answers DryRun with UNIMPLEMENTED.
+TEST_F(CommandsTest, ADryRunFailsOnAMemberThatCannotRehearse) {
+  FakeNode node({}, TestMapData({"0-8191", "8192-16383"}));
+  const slots::SlotMapData before = node.control().data_;
+  for (const Words& words :
+       {Words{"drain", "7001"}, Words{"remove-node", "7001"}, Words{"database", "create", "1"},
+        Words{"reshard", "--to", "7001", "--slot-range", "5"}}) {
+    EXPECT_EQ(Run(Plus(words, {"--dry-run"}), &node), kExitFailed) << words[0];
+    EXPECT_THAT(err_, testing::HasSubstr("older release"));
+  }
+  EXPECT_TRUE(node.control().data_ == before);
 }
 
 TEST_F(CommandsTest, ACallThatGrpcCancelsNamesTheMemberThatShutsDown) {

@@ -1,11 +1,14 @@
 #include "admin/cli/config_change.h"
 
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "admin/cli/render.h"
 #include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
+#include "slots/base/strings.h"
 #include "slots/base/text_file.h"
 
 namespace slotmesh::admin {
@@ -48,28 +51,60 @@ void WarnOfExposedBus(const Invocation& cli) {
       "seen this change. Set tls-cluster yes.\n");
 }
 
+absl::StatusOr<wire::ChangeConfigReply> EditRequest::Send(const Invocation& cli,
+                                                          AdminClient& member) {
+  request.set_refuse_evictions(!cli.accepts_evictions);
+  if (!cli.dry_run) return member.Call<wire::ChangeConfigReply>(request);
+  RETURN_IF_ERROR(rehearsed.Rehearse(member, request));
+  return rehearsed.ReplyAs<wire::ChangeConfigReply>();
+}
+
 int ShowOutcome(const Invocation& cli, const EditRequest& change,
                 const absl::StatusOr<wire::ChangeConfigReply>& reply) {
-  if (!reply.ok()) return cli.Fail(ExplainOlderMember(reply.status()));
+  if (!reply.ok())
+    return cli.Fail(cli.dry_run ? reply.status() : ExplainOlderMember(reply.status()));
+  const auto list = [](const auto& texts) {
+    return std::vector<std::string>(texts.begin(), texts.end());
+  };
+  std::vector<std::string> lines = list(reply->notes());
+  if (change.sets_user) {
+    lines.insert(lines.begin(), absl::StrCat("Rules: ", reply->user_rules(), " (",
+                                             Counted(reply->user_passwords(), "password"), ")"));
+  }
+  if (cli.dry_run) {
+    if (!reply->pending().empty())
+      lines.push_back("These members would apply it only when they return: " +
+                      absl::StrJoin(reply->pending(), ", "));
+    lines.insert(lines.end(), reply->warnings().begin(), reply->warnings().end());
+    return DryRun{.steps = change.rehearsed.steps, .notes = lines}.Show(cli);
+  }
   if (change.carries_password && reply->bus_is_exposed()) WarnOfExposedBus(cli);
-  const std::vector<std::string> pending(reply->pending().begin(), reply->pending().end());
-  const std::vector<std::string> problems(reply->problems().begin(), reply->problems().end());
   if (cli.json) {
-    cli.environment.out(FieldsJson({{"ok", true}, {"pending", pending}, {"problems", problems}}));
+    std::vector<std::pair<std::string, JsonValue>> fields = {
+        {"ok", true}, {"pending", list(reply->pending())}, {"problems", list(reply->problems())}};
+    if (!reply->notes().empty()) fields.emplace_back("notes", list(reply->notes()));
+    if (!reply->warnings().empty()) fields.emplace_back("warnings", list(reply->warnings()));
+    if (change.sets_user) {
+      fields.insert(fields.end(), {{"created", reply->created_user()},
+                                   {"rules", reply->user_rules()},
+                                   {"passwords", int64_t{reply->user_passwords()}}});
+    }
+    cli.environment.out(FieldsJson(fields));
     return kExitOk;
   }
-  std::string text = absl::StrCat(PrintableText(change.done),
-                                  pending.empty() && problems.empty() ? " on all nodes.\n" : ".\n");
-  for (const std::string& line : Shortfalls(*reply))
-    absl::StrAppend(&text, PrintableText(line), "\n");
-  cli.environment.out(text);
+  const std::vector<std::string> shortfalls = Shortfalls(*reply);
+  lines.insert(lines.begin(), change.done + (shortfalls.empty() ? " on all nodes." : "."));
+  lines.insert(lines.end(), shortfalls.begin(), shortfalls.end());
+  for (const std::string& line : lines) cli.environment.out(PrintableText(line) + "\n");
+  for (const std::string& warning : reply->warnings())
+    cli.environment.err(absl::StrCat("slotmesh: ", PrintableText(warning), "\n"));
   return kExitOk;
 }
 
-int SendChange(const Invocation& cli, const EditRequest& change) {
+int SendChange(const Invocation& cli, EditRequest change) {
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
-  return ShowOutcome(cli, change, session->client->Call<wire::ChangeConfigReply>(change.request));
+  return ShowOutcome(cli, change, change.Send(cli, *session->client));
 }
 
 absl::StatusOr<wire::ConfigReply> AskForConfig(const Invocation& cli, bool with_users) {

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/invocation.h"
 #include "admin/rpc/admin.pb.h"
 #include "admin/rpc/config_edits.h"
@@ -31,6 +32,11 @@ struct EditRequest {
   wire::ChangeConfigRequest request;
   std::string done;  // The sentence for a success, without a full stop.
   bool carries_password = false;
+  bool sets_user = false;  // The outcome shows the resulting user.
+  DryRun rehearsed = {};
+
+  // Sends the request. With --dry-run, the member only rehearses it.
+  absl::StatusOr<wire::ChangeConfigReply> Send(const Invocation& cli, AdminClient& member);
 
   ConfigEdit& Add(ConfigEdit::Kind kind, const std::string& name) {
     return AddEdit(kind, name, &request);
@@ -42,7 +48,7 @@ struct EditRequest {
 int ShowOutcome(const Invocation& cli, const EditRequest& change,
                 const absl::StatusOr<wire::ChangeConfigReply>& reply);
 // Connects, sends the change, and shows the outcome.
-int SendChange(const Invocation& cli, const EditRequest& change);
+int SendChange(const Invocation& cli, EditRequest change);
 
 // The report of the member of --node.
 absl::StatusOr<wire::ConfigReply> AskForConfig(const Invocation& cli, bool with_users);

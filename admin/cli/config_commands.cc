@@ -9,6 +9,7 @@
 #include "admin/cli/commands.h"
 #include "admin/cli/config_change.h"
 #include "admin/cli/config_report.h"
+#include "admin/cli/dry_run.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/session/cluster_client.h"
@@ -56,7 +57,8 @@ Subcommand SetConfigCommand() {
       .name = "set",
       .summary = "Set a directive or a module's setting on every node",
       .examples = {{"Change two settings in one step",
-                    "config set maxmemory 8gb maxmemory-policy allkeys-lru"}},
+                    "config set maxmemory 8gb maxmemory-policy allkeys-lru"},
+                   {"See what a lower limit would evict", "config set maxmemory 1gb --dry-run"}},
       .options = {{.name = "name",
                    .value = &args->name,
                    .help = "The setting",
@@ -173,9 +175,10 @@ struct ClearConfigArguments {
 
 int ClearConfig(const Invocation& cli, const ClearConfigArguments& args) {
   const absl::Status can_ask = cli.CheckCanAsk("to remove all shared users and settings");
-  if (!args.yes && !can_ask.ok()) return cli.Fail(can_ask);
-  if (!args.yes && !cli.Confirm("Each node returns to the users and settings that it read when it "
-                                "started.\nRemove all shared ones?")) {
+  if (!args.yes && !cli.dry_run && !can_ask.ok()) return cli.Fail(can_ask);
+  if (!args.yes && !cli.dry_run &&
+      !cli.Confirm("Each node returns to the users and settings that it read when it "
+                   "started.\nRemove all shared ones?")) {
     return cli.Fail(absl::CancelledError("nothing was changed"));
   }
   EditRequest change{.done = "The shared users and settings are removed"};
@@ -183,7 +186,7 @@ int ClearConfig(const Invocation& cli, const ClearConfigArguments& args) {
   const auto cluster = cli.OpenCluster();
   const absl::Status safe = cluster.ok() ? CheckAllKeepAPassword(*cluster) : cluster.status();
   if (!safe.ok()) return cli.Fail(safe);
-  return ShowOutcome(cli, change, cluster->entry().Call<wire::ChangeConfigReply>(change.request));
+  return ShowOutcome(cli, change, change.Send(cli, cluster->entry()));
 }
 
 Subcommand ClearConfigCommand() {
@@ -203,15 +206,15 @@ std::vector<Subcommand> ConfigCommands() {
   return {{
       .name = "config",
       .summary = "Manage the settings of the whole cluster",
-      .subcommands = {SetConfigCommand(),
+      .subcommands = {WithDryRun(MayEvict(SetConfigCommand())),
                       GetConfigCommand(),
-                      ResetConfigCommand(),
+                      WithDryRun(MayEvict(ResetConfigCommand())),
                       {.name = "diff",
                        .summary = "Find settings in which the nodes differ (exit code 1)",
                        .examples = {{"Compare all nodes", "config diff"}},
                        .action = &DiffConfig,
                        .read_only = true},
-                      ClearConfigCommand()},
+                      WithDryRun(MayEvict(ClearConfigCommand()))},
   }};
 }
 

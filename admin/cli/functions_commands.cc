@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/commands.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/render.h"
 #include "admin/session/choose.h"
 #include "admin/session/cluster_client.h"
@@ -105,6 +106,7 @@ int LoadLibrary(const Invocation& cli, const LoadLibraryArguments& args) {
   request.set_replace(args.replace);
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
+  if (cli.dry_run) return ShowDryRun(cli, *session->client, request);
   const auto reply = session->client->Call<wire::LoadLibraryReply>(request);
   if (!reply.ok()) return cli.Fail(reply.status());
   cli.environment.out(cli.json
@@ -149,6 +151,7 @@ int DeleteLibrary(const Invocation& cli, const DeleteLibraryArguments& args) {
   if (!session.ok()) return cli.Fail(session.status());
   wire::DeleteLibraryRequest request;
   request.set_name(args.name);
+  if (cli.dry_run) return ShowDryRun(cli, *session->client, request);
   const absl::Status deleted = session->client->Call<wire::DeleteLibraryReply>(request).status();
   if (!deleted.ok()) return cli.Fail(deleted);
   cli.environment.out(cli.json ? FieldsJson({{"deleted", args.name}})
@@ -183,14 +186,14 @@ std::vector<Subcommand> FunctionsCommands() {
   return {{
       .name = "functions",
       .summary = "Manage the function libraries (FUNCTION, FCALL)",
-      .subcommands = {LoadLibraryCommand(),
+      .subcommands = {WithDryRun(LoadLibraryCommand()),
                       {.name = "list",
                        .summary = "List the libraries, and their state on --node",
                        .examples = {{"See what one node has loaded",
                                      "functions list --node db2:7000"}},
                        .action = &ListLibraries,
                        .read_only = true},
-                      DeleteLibraryCommand(),
+                      WithDryRun(DeleteLibraryCommand()),
                       {.name = "diff",
                        .summary = "Find nodes whose libraries differ (exit code 1)",
                        .examples = {{"Check a deployment", "functions diff"}},

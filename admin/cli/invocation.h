@@ -28,6 +28,9 @@ struct Invocation {
   const ConnectOptions& connect;
   const CliEnvironment& environment;
   bool json = false;  // --output json
+  // Only the subcommands that admin/cli/dry_run.h has given these two options set them.
+  bool dry_run = false;
+  bool accepts_evictions = false;  // --accept-data-loss
 
   // The columns that output must fit on a terminal. 0 elsewhere, because scripts read whole lines.
   size_t terminal_width() const { return environment.out_terminal ? environment.width : 0; }

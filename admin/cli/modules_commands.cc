@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/config_change.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/module_report.h"
 #include "admin/cli/render.h"
 #include "admin/rpc/wire_enums.h"
@@ -78,6 +79,12 @@ int RequireModule(const Invocation& cli, const RequireArguments& args) {
         "no member has a module '", args.name, "'", args.min_version == 0 ? "" : " of that version",
         ", so no replica could take over. slotmesh modules lists names and versions")));
   }
+  if (cli.dry_run) {
+    DryRun run;
+    if (!lacking.empty())
+      run.notes = {"warning: it is missing or too old on " + absl::StrJoin(lacking, ", ")};
+    return run.Show(cli, run.Rehearse(cluster->entry(), request));
+  }
   const absl::Status done = cluster->entry().Call<wire::RequireModuleReply>(request).status();
   if (!done.ok()) return cli.Fail(ExplainOlderMember(done));
   if (cli.json) {
@@ -98,6 +105,7 @@ int ReleaseModule(const Invocation& cli, const RequireArguments& args) {
   wire::RequireModuleRequest request;
   request.mutable_module()->set_name(args.name);
   request.set_release(true);
+  if (cli.dry_run) return ShowDryRun(cli, *session->client, request);
   const absl::Status done = session->client->Call<wire::RequireModuleReply>(request).status();
   if (!done.ok()) return cli.Fail(ExplainOlderMember(done));
   cli.environment.out(cli.json
@@ -119,7 +127,8 @@ std::vector<Subcommand> ModulesCommands() {
        .summary = "List the nodes' modules (exit code 1 if they differ)",
        .examples = {{"Compare the nodes", "modules"}},
        .action = &ListModules,
-       .subcommands = {{.name = "require",
+       .subcommands =
+           {WithDryRun({.name = "require",
                         .summary = "Give slots and promotions only to nodes that have a module",
                         .examples = {{"Require the module bf", "modules require bf"}},
                         .options = {name,
@@ -127,12 +136,12 @@ std::vector<Subcommand> ModulesCommands() {
                                      .value = &args->min_version,
                                      .help = "The least version, as MODULE LIST shows it",
                                      .range = Option::Range{0, INT_MAX}}},
-                        .action = WithArguments(&RequireModule, args)},
-                       {.name = "release",
+                        .action = WithArguments(&RequireModule, args)}),
+            WithDryRun({.name = "release",
                         .summary = "Stop requiring a module",
                         .examples = {{"Admit nodes without the module bf", "modules release bf"}},
                         .options = {name},
-                        .action = WithArguments(&ReleaseModule, args)}},
+                        .action = WithArguments(&ReleaseModule, args)})},
        .read_only = true},
   };
 }

@@ -77,7 +77,8 @@ std::string StatusJson(const wire::ClusterStatus& status);
 std::string NodesJson(const wire::ClusterStatus& status);
 std::string SlotsJson(const wire::ClusterStatus& status);
 std::string CheckJson(const wire::CheckReply& reply);
-std::string PlanJson(const wire::Progress& plan);
+std::string DryRunJson(const wire::Progress& plan, const std::vector<std::string>& steps,
+                       const std::vector<std::string>& notes);
 // The end of a change.
 std::string ResultJson(const wire::Progress& last, double seconds);
 std::string RestartedJson(const std::vector<std::string>& ids, double seconds);

@@ -257,8 +257,12 @@ std::string CheckJson(const wire::CheckReply& reply) {
                {"findings", FindingList(reply.findings())}});
 }
 
-std::string PlanJson(const wire::Progress& plan) {
-  return Dump(WithBalances(plan, {{"slots", plan.slots_total()}, {"moves", PlanList(plan)}}));
+std::string DryRunJson(const wire::Progress& plan, const std::vector<std::string>& steps,
+                       const std::vector<std::string>& notes) {
+  Json json = {{"ok", true}, {"dry_run", true}, {"steps", steps}, {"notes", notes}};
+  if (plan.phase() == "plan")
+    json.update(Json{{"slots", plan.slots_total()}, {"moves", PlanList(plan)}});
+  return Dump(WithBalances(plan, json));
 }
 
 std::string ResultJson(const wire::Progress& last, double seconds) {

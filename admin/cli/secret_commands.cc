@@ -6,6 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/config_change.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/render.h"
 
 namespace slotmesh::admin {
@@ -32,6 +33,10 @@ int RotateClusterSecret(const Invocation& cli, const RotateArguments& args) {
     request.set_secret(std::string(absl::StripAsciiWhitespace(*secret)));
     if (request.secret().empty())
       return cli.Fail(absl::InvalidArgumentError("the new secret is blank"));
+  }
+  if (cli.dry_run) {
+    const auto session = cli.Connect();
+    return session.ok() ? ShowDryRun(cli, *session->client, request) : cli.Fail(session.status());
   }
   auto reply = RequestRotation(cli, request);
   if (absl::IsUnauthenticated(reply.status()) && args.secret.given()) {
@@ -63,7 +68,7 @@ std::vector<Subcommand> SecretCommands() {
   return {{
       .name = "secret",
       .summary = "Rotate the secret of the cluster's bus",
-      .subcommands = {{
+      .subcommands = {WithDryRun({
           .name = "rotate",
           .summary = "Change the secret while the cluster serves, or finish such a change",
           .examples = {{"Change to the secret in a file",
@@ -80,7 +85,7 @@ std::vector<Subcommand> SecretCommands() {
                        .value = &args->keep_old,
                        .help = "Go on accepting the old secret until the next run"}},
           .action = WithArguments(&RotateClusterSecret, args),
-      }},
+      })},
   }};
 }
 

@@ -4,10 +4,15 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "admin/cli/acl_listing.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/config_change.h"
 #include "admin/cli/config_report.h"
+#include "admin/cli/dry_run.h"
+#include "admin/cli/syntax/typos.h"
 #include "admin/session/cluster_client.h"
 #include "node/cluster/link/shared_config.h"
 #include "slots/base/text_file.h"
@@ -29,6 +34,40 @@ Option UserNameOption(UserArguments* args) {
           .completes = Completes::kUser};
 }
 
+// A question that names the users whose names resemble `name`. Empty if there is none.
+std::string SuggestUsers(const std::string& name, AdminClient& member) {
+  const auto without_digits = [](std::string text) {
+    std::erase_if(text, absl::ascii_isdigit);
+    return text;
+  };
+  wire::ConfigRequest request;
+  request.set_with_users(true);
+  const auto config = member.Call<wire::ConfigReply>(request).value_or(wire::ConfigReply());
+  std::vector<std::string> others;
+  for (const wire::ConfigReply::User& user : config.users()) {
+    // Names such as app1 and app2 differ on purpose.
+    if (without_digits(user.name()) != without_digits(name)) others.push_back(user.name());
+  }
+  if (std::string question = DidYouMean(name, others); !question.empty()) return question;
+  // DidYouMean() allows no edit in a short word, so it finds app for ap only in reverse.
+  for (const std::string& other : others) {
+    if (other.size() == name.size() + 1 && !DidYouMean(other, {name}).empty())
+      return absl::StrCat("Did you mean ", other, "?");
+  }
+  return "";
+}
+
+void WarnOfMistakes(const UserArguments& args, AdminClient& member,
+                    wire::ChangeConfigReply* reply) {
+  const bool meant_off = std::ranges::any_of(
+      args.rules, [](const std::string& rule) { return absl::EqualsIgnoreCase(rule, "off"); });
+  if (reply->user_rules().starts_with("off") && !meant_off)
+    reply->add_warnings("warning: the user is disabled, and cannot log in without the rule 'on'");
+  if (!reply->created_user()) return;
+  if (const std::string question = SuggestUsers(args.name, member); !question.empty())
+    reply->add_warnings(absl::StrCat("warning: '", args.name, "' is a new user. ", question));
+}
+
 int SetUser(const Invocation& cli, const UserArguments& args) {
   EditRequest change{.done = absl::StrCat("The user '", args.name, "' is set")};
   ConfigEdit& edit = change.Add(ConfigEdit::SET_USER, args.name);
@@ -41,7 +80,17 @@ int SetUser(const Invocation& cli, const UserArguments& args) {
   change.carries_password = std::ranges::any_of(edit.words(), [](const std::string& rule) {
     return rule.starts_with('>') || rule.starts_with('#');
   });
-  return SendChange(cli, change);
+  const auto session = cli.Connect();
+  if (!session.ok()) return cli.Fail(session.status());
+  auto reply = change.Send(cli, *session->client);
+  // A member of an older release does not return the user.
+  change.sets_user = reply.ok() && !reply->user_rules().empty();
+  if (change.sets_user) {
+    change.done = absl::StrCat("The user '", args.name, "' is ",
+                               reply->created_user() ? "created" : "changed");
+    WarnOfMistakes(args, *session->client, &*reply);
+  }
+  return ShowOutcome(cli, change, reply);
 }
 
 Subcommand SetUserCommand() {
@@ -89,10 +138,10 @@ int DeleteUser(const Invocation& cli, const UserArguments& args) {
   ConfigEdit& edit = change.Add(ConfigEdit::DELETE_USER, args.name);
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
-  auto reply = cluster->entry().Call<wire::ChangeConfigReply>(change.request);
+  auto reply = change.Send(cli, cluster->entry());
   if (absl::IsNotFound(reply.status()) && AnyMemberHasOwnUser(*cluster, args.name)) {
     edit.set_lenient(true);
-    reply = cluster->entry().Call<wire::ChangeConfigReply>(change.request);
+    reply = change.Send(cli, cluster->entry());
   }
   return ShowOutcome(cli, change, reply);
 }
@@ -106,11 +155,11 @@ int ResetUser(const Invocation& cli, const UserArguments& args) {
 Subcommand CommandOnUser(std::string name, std::string summary, Example example,
                          int (*run)(const Invocation&, const UserArguments&)) {
   const auto args = std::make_shared<UserArguments>();
-  return {.name = std::move(name),
-          .summary = std::move(summary),
-          .examples = {std::move(example)},
-          .options = {UserNameOption(args.get())},
-          .action = WithArguments(run, args)};
+  return WithDryRun({.name = std::move(name),
+                     .summary = std::move(summary),
+                     .examples = {std::move(example)},
+                     .options = {UserNameOption(args.get())},
+                     .action = WithArguments(run, args)});
 }
 
 struct ImportUsersArguments {
@@ -124,7 +173,7 @@ int ImportUsers(const Invocation& cli, const ImportUsersArguments& args) {
         absl::StrCat("cannot read ", args.file, ": ", text.status().message())));
   EditRequest change{.done = absl::StrCat("The users of ", args.file, " are set"),
                      .carries_password = true};
-  change.Add(ConfigEdit::IMPORT_USERS, args.file).set_value(*text);
+  change.Add(ConfigEdit::IMPORT_USERS, args.file).set_value(AclFileOf(*text));
   return SendChange(cli, change);
 }
 
@@ -149,7 +198,7 @@ std::vector<Subcommand> UsersCommands() {
   return {{
       .name = "users",
       .summary = "Manage the users of the whole cluster",
-      .subcommands = {SetUserCommand(),
+      .subcommands = {WithDryRun(SetUserCommand()),
                       {.name = "list",
                        .summary = "List the users of --node, without their passwords",
                        .examples = {{"See each user's rules", "users list"}},
@@ -161,7 +210,7 @@ std::vector<Subcommand> UsersCommands() {
                       CommandOnUser(
                           "reset", "Let each node return to its own user of that name, or to none",
                           {"Let the ACL files define app again", "users reset app"}, &ResetUser),
-                      ImportUsersCommand()},
+                      WithDryRun(ImportUsersCommand())},
   }};
 }
 

@@ -82,7 +82,7 @@ absl::Status ImportRun::Begin() {
   if (ready.ok() && options_.verify && !options_.once) ready = CheckDestinationTracks();
   if (ready.ok() && options_.verify) ready = CheckSourceLink(source_);
   if (!ready.ok()) return ready;
-  guard_.Announce();
+  if (!options_.dry_run) guard_.Announce();
   if (absl::Status alone = guard_.Check(); !alone.ok()) return alone;
   const absl::StatusOr<ImportPlan> plan = PlanImport(options_, source_, destination_);
   if (!plan.ok()) return plan.status();
@@ -93,6 +93,7 @@ absl::Status ImportRun::Begin() {
   for (const std::string& name : plan->extra_libraries) libraries_.Adopt(name);
   const absl::StatusOr<uint64_t> keys = copies_.Begin(destination_, plan->databases, plan->rules);
   if (!keys.ok()) return keys.status();
+  result_.copied = *keys;
   progress_ = {.keys = *keys, .copying = 1};
   evictions_.Poll(destination_, plan->databases);
   return SyncLibraries();
@@ -192,7 +193,7 @@ absl::Status ImportRun::SyncLibraries() {
   absl::StatusOr<SourceLibraries> source = ReadSourceLibraries(primaries, source_.open());
   if (!source.ok()) return source.status();
   result_.disputed_libraries = std::move(source->disputed);
-  return libraries_.Sync(source->texts);
+  return options_.dry_run ? libraries_.Check(source->texts) : libraries_.Sync(source->texts);
 }
 
 absl::Status ImportRun::CheckEvictions() {
@@ -310,6 +311,7 @@ absl::StatusOr<ImportResult> Import(const ImportOptions& options,
   if (!destination.ok()) return destination.status();
   ImportRun run(options, *std::move(source), *std::move(destination), go_on);
   absl::Status done = run.Begin();
+  if (done.ok() && options.dry_run) return run.result();
   if (done.ok()) done = run.Follow();
   if (done.ok()) done = run.End();
   if (!done.ok()) return done;

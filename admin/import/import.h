@@ -39,6 +39,7 @@ struct ImportOptions {
   bool accept_data_loss = false;
   bool verify = false;
   uint64_t bytes_per_second = 0;  // Of reading the source. 0 means no limit.
+  bool dry_run = false;           // Only checks both sides, and predicts `copied` and `removed`.
 };
 
 struct ImportProgress {

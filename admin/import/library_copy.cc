@@ -6,6 +6,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "admin/resp/cause.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -84,6 +85,13 @@ absl::StatusOr<std::map<std::string, KeyMatch>> CompareLibraries(const CopySide&
     for (const auto& [name, code] : held->texts) differences[name] = KeyMatch::kExtra;
   }
   return differences;
+}
+
+absl::Status LibraryCopy::Check(const LibraryTexts& wanted) {
+  if (wanted.empty()) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const std::vector<HostPort> addresses, writer_.Primaries());
+  for (const HostPort& address : addresses) RETURN_IF_ERROR(Inspect(address, wanted).status());
+  return absl::OkStatus();
 }
 
 absl::Status LibraryCopy::Sync(const LibraryTexts& wanted) {

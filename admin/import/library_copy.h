@@ -47,6 +47,8 @@ class LibraryCopy {
   // calls wanted. FAILED_PRECONDITION if the target refuses a change, or would lose a library of
   // its own. After any other error, a later call completes the work.
   absl::Status Sync(const LibraryTexts& wanted);
+  // Fails if Sync() would refuse to overwrite a library. Changes nothing.
+  absl::Status Check(const LibraryTexts& wanted);
   // Treats a library of the destination as a copied one, so Sync() deletes it unless it is wanted.
   void Adopt(const std::string& name) { copied_.insert(name); }
 

@@ -14,6 +14,7 @@ namespace slotmesh::admin {
 
 absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
                                         const ClusterWriter::Environment& cluster, bool replace,
+                                        bool dry_run,
                                         absl::FunctionRef<bool(const ImportProgress&)> go_on) {
   const absl::StatusOr<RdbSource> file = RdbSource::Open(path);
   if (absl::IsNotFound(file.status())) {
@@ -35,8 +36,11 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   if (!notes.ok()) return notes.status();
 
   absl::Status done = writer.CheckRoom(databases, replace);
-  if (done.ok()) done = LibraryCopy(cluster, replace).Sync(notes->libraries);
+  LibraryCopy libraries(cluster, replace);
+  if (done.ok())
+    done = dry_run ? libraries.Check(notes->libraries) : libraries.Sync(notes->libraries);
   if (!done.ok()) return done;
+  if (dry_run) return counts;
   absl::StatusOr<CopySide> destination = CopySide::Open(cluster.member, cluster.open);
   if (!destination.ok()) return destination.status();
   EvictionWatch evictions;

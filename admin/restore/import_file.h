@@ -27,8 +27,10 @@ struct ImportedFile {
 // Calls `go_on` after each batch, and returns CANCELLED if that is false. Other errors name the
 // file and its fault, or are those of ClusterWriter. Without `replace`, the file's databases must
 // be empty in the cluster.
+// A dry run only checks and counts.
 absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
                                         const ClusterWriter::Environment& cluster, bool replace,
+                                        bool dry_run,
                                         absl::FunctionRef<bool(const ImportProgress&)> go_on);
 
 }  // namespace slotmesh::admin

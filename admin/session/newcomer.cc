@@ -88,7 +88,8 @@ absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnect
 }
 
 absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
-                         const std::vector<std::string>& known, bool accept_data_loss) {
+                         const std::vector<std::string>& known, bool accept_data_loss,
+                         uint64_t* keys_to_remove) {
   const absl::StatusOr<Newcomer> newcomer = InspectNewcomer(node, open);
   if (!newcomer.ok()) return newcomer.status();
   const bool member = std::find(known.begin(), known.end(), newcomer->id) != known.end();
@@ -104,7 +105,9 @@ absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
                       "form a new cluster with it (slotmesh create); to remove them, start it "
                       "again with an empty directory");
   }
-  if (accept_data_loss) return Empty(*newcomer, open);
+  if (keys_to_remove != nullptr) *keys_to_remove = newcomer->keys;
+  if (accept_data_loss)
+    return keys_to_remove != nullptr ? absl::OkStatus() : Empty(*newcomer, open);
   return CannotJoin(*newcomer,
                     ", and a node joins empty. To keep them, copy them into the cluster first "
                     "(slotmesh import --replace); to remove them, add --accept-data-loss");

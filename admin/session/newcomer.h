@@ -37,8 +37,10 @@ absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnect
 // A node that joins a cluster with owners for its slots has to be empty. Else FAILED_PRECONDITION
 // with the number of keys, or with `accept_data_loss` they are removed. Keys of whole databases
 // are never removed. `known`: ids of the cluster's members, of which it may be one already.
+// With `keys_to_remove`, it stores their number there instead of removing them.
 absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
-                         const std::vector<std::string>& known, bool accept_data_loss);
+                         const std::vector<std::string>& known, bool accept_data_loss,
+                         uint64_t* keys_to_remove);
 
 }  // namespace slotmesh::admin
 

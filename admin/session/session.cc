@@ -147,14 +147,15 @@ absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const Conne
 }
 
 absl::Status PrepareJoiner(const std::string& node, const ConnectOptions& options,
-                           const wire::ClusterStatus& cluster, bool accept_data_loss) {
+                           const wire::ClusterStatus& cluster, bool accept_data_loss,
+                           uint64_t* keys_to_remove) {
   const auto address = ParseHostPort(node);
   if (!address.ok()) return address.status();
   const auto open = ClientPorts(ForNewcomer(options));
   if (!open.ok()) return open.status();
   std::vector<std::string> members;
   for (const wire::Node& member : cluster.nodes()) members.push_back(member.id());
-  return CheckJoiner(*address, *open, members, accept_data_loss);
+  return CheckJoiner(*address, *open, members, accept_data_loss, keys_to_remove);
 }
 
 }  // namespace slotmesh::admin

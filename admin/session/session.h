@@ -73,7 +73,8 @@ absl::Status CheckCanReplicate(AdminClient& cluster, const std::string& node,
 // Checks that `node` is empty or already a member of `cluster`. With `accept_data_loss`, removes
 // the node's keys instead of failing.
 absl::Status PrepareJoiner(const std::string& node, const ConnectOptions& options,
-                           const wire::ClusterStatus& cluster, bool accept_data_loss);
+                           const wire::ClusterStatus& cluster, bool accept_data_loss,
+                           uint64_t* keys_to_remove);
 
 }  // namespace slotmesh::admin
 

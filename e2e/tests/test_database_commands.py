@@ -78,7 +78,9 @@ class DatabaseCommandsTest(DatabaseCliTest):
         self.cli("database", "create", 1, "--maxmemory", "1mb", "--maxmemory-policy", "noeviction")
         with self.assertRaisesRegex(RespError, "OOM"):
             self.fill(1, 3)
-        changed = self.json("database", "set", 1, "--maxmemory-policy", "allkeys-lru")
+        evicting = ("database", "set", 1, "--maxmemory-policy", "allkeys-lru")
+        self.assertIn("evicts", self.cli(*evicting, "--accept-data-loss"))
+        changed = self.json(*evicting)
         self.assertEqual((changed["maxmemory"], changed["maxmemory_policy"]),
                          (MEBIBYTE, "allkeys-lru"))
         self.fill(1, 3)

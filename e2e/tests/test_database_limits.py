@@ -122,7 +122,7 @@ class DatabaseLimitsTest(SinglePortTest):
         cache = self.create(5, "allkeys-random", limit=10 * LIMIT)
         fill_cache(cache)
         self.assertEqual(cache.call("DBSIZE"), OVERFLOW)
-        self.cluster.database("set", 5, "--maxmemory", LIMIT)
+        self.cluster.database("set", 5, "--maxmemory", LIMIT, "--accept-data-loss")
         owner = self.cluster.owner_of(5)
         wait_until(lambda: gauge(owner, "bytes", 5) <= LIMIT, SETTLE_SECONDS, "the cache shrinks")
         self.assert_nearly_full(5)

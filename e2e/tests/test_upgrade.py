@@ -131,6 +131,21 @@ class UpgradeTest(E2eTest):
         self.assertIsNone(steps[old.node_id()][-1]["evictions_per_second"])
         self.assertEqual(steps[new.node_id()][-1]["evictions_per_second"], 0)
 
+    def test_a_member_never_acts_on_a_dry_run_or_on_slots_that_it_does_not_read(self) -> None:
+        cluster = Cluster(self.settings, self.path("dry"), 3, {"appendonly": "yes"})
+        self.start_released(cluster)
+        new, old, _ = cluster.nodes
+        self.restart(new, self.settings.node_binary)
+        owners = cluster.owners()
+        for words in (f"drain {new.port} --dry-run", f"remove-node {new.port} --dry-run",
+                      f"reshard --to {new.port} --slot-range 5 --yes"):
+            code, output = attempt(self.settings.cli_binary, "--node", old.address, *words.split())
+            self.assertRegex(output, "older release" if code else "would move|nothing to move")
+        self.assertIn("would move 5 slots", cluster.slotmesh(
+            "reshard", "--to", new.port, "--slots", 5, "--dry-run", node=old))
+        self.assertIn("would move", cluster.slotmesh("drain", old.port, "--dry-run", node=new))
+        self.assertEqual(cluster.owners(), owners)
+
     def test_users_are_shared_exactly_when_every_member_knows_how(self) -> None:
         cluster = Cluster(self.settings, self.path("shared"), 3, {"appendonly": "yes"})
         self.start_released(cluster)

@@ -18,6 +18,7 @@
 #include "admin/cli/backup/s3_directives.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/copy_support.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/table.h"
 #include "admin/repository/time_text.h"
 #include "admin/session/advice.h"
@@ -27,6 +28,7 @@
 #include "admin/view/json_output.h"
 #include "node/resp/numbers.h"
 #include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -146,6 +148,15 @@ absl::Status ChangeRecording(const Invocation& cli, Recording& recording,
   if (warning.ok() && !warning->empty())
     cli.environment.err(absl::StrCat("slotmesh: warning: ", PrintableText(*warning), "\n"));
   return warning.status();
+}
+
+// A standalone node cannot rehearse CONFIG SET.
+absl::Status RehearseRecording(const Invocation& cli, Recording& recording,
+                               const Recording::Settings& settings) {
+  ASSIGN_OR_RETURN(const auto request, recording.RequestFor(settings));
+  if (!request.has_value()) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const Session session, cli.Connect());
+  return DryRun().Rehearse(*session.client, *request);
 }
 
 // Waits until `is_done` holds for all recorders. It also gets the time since the call. ABORTED if a
@@ -278,8 +289,14 @@ int StartRecording(const Invocation& cli, const BackupArguments& args) {
   absl::StatusOr<Recording::Settings> settings = RecordingSettings(cli, known, args, first.runs());
   if (!settings.ok()) return cli.Fail(settings.status());
   if (first.runs()) (*settings)["backup-target"] = first.target;
-  if (!AgreesToRetention(cli, known, *settings, args.yes))
+  if (!AgreesToRetention(cli, known, *settings, args.yes || cli.dry_run))
     return cli.Fail(absl::CancelledError("nothing was changed"));
+  if (cli.dry_run) {
+    const DryRun run{.steps = {StrCat(first.runs() ? "change the" : "start a",
+                                      " continuous backup to ", target)},
+                     .notes = {"Only a real run shows whether the nodes can write there."}};
+    return run.Show(cli, RehearseRecording(cli, recording, *settings));
+  }
   // A replica and an earlier release refuse AUDIT and KEEP.
   if (first.runs()) recording.Demand(*before, "AUDIT").IgnoreError();
   const absl::Status started = TryRecording(cli, recording, *settings, current, first);
@@ -292,6 +309,14 @@ int TakeBases(const Invocation& cli) {
   if (!source.ok()) return cli.Fail(source.status());
   Recording recording(source->first, source->second, [&cli] { return cli.Connect(); });
   const auto recorders = recording.Ask();
+  if (cli.dry_run && recorders.ok()) {
+    const RecorderInfo& first = recorders->front();
+    if (!first.runs() || first.is_replica)
+      return cli.Fail(
+          absl::FailedPreconditionError(ToText(first.node) + " records no continuous backup"));
+    return DryRun{{StrCat("store ", Counted(recorders->size(), "base"), " in ", first.target)}}
+        .Show(cli);
+  }
   absl::Status status = recorders.ok() ? recording.Demand(*recorders, "BASE") : recorders.status();
   if (status.ok()) status = AwaitRestorable(cli, recording, /*with_bases=*/true);
   if (!status.ok()) return cli.Fail(status);
@@ -335,6 +360,9 @@ int StopRecording(const Invocation& cli, const BackupArguments& args) {
         "Repair that, or add --accept-data-loss to end the backup without the last writes.");
   if (!status.ok()) return cli.Fail(status);
   recording.set_skips_silent(args.accept_data_loss);
+  if (cli.dry_run)
+    return DryRun{{"turn the continuous backup off"}}.Show(
+        cli, RehearseRecording(cli, recording, {{"backup-target", ""}}));
   status = ChangeRecording(cli, recording, {{"backup-target", ""}});
   if (status.ok()) {
     status =
@@ -502,8 +530,9 @@ Subcommand BackupVerifyCommand() {
 std::vector<Subcommand> BackupCommands() {
   return {{.name = "backup",
            .summary = "Take, list and verify full and continuous backups",
-           .subcommands = {BackupNowCommand(), BackupStartCommand(), BackupBaseCommand(),
-                           BackupStopCommand(), BackupListCommand(), BackupVerifyCommand()}}};
+           .subcommands = {BackupNowCommand(), WithDryRun(BackupStartCommand()),
+                           WithDryRun(BackupBaseCommand()), WithDryRun(BackupStopCommand()),
+                           BackupListCommand(), BackupVerifyCommand()}}};
 }
 
 }  // namespace slotmesh::admin

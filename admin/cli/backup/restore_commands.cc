@@ -14,12 +14,14 @@
 #include "admin/cli/backup/backup_options.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/copy_support.h"
+#include "admin/cli/slot_list.h"
 #include "admin/cli/table.h"
 #include "admin/repository/time_text.h"
 #include "admin/restore/rdb_export.h"
 #include "admin/restore/restore.h"
 #include "admin/view/json_output.h"
 #include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -157,10 +159,8 @@ class RestoreRun {
  private:
   absl::Status ChooseSlots() {
     if (args_.slots == kEverySlot) return absl::OkStatus();
-    options_.choice.hash_slots = slots::SlotSet::Parse(args_.slots);
-    if (options_.choice.hash_slots.has_value() && !args_.slots.empty()) return absl::OkStatus();
-    return absl::InvalidArgumentError(
-        absl::StrCat("not a list of slots: ", args_.slots, " (for example 0-5460,7000)"));
+    ASSIGN_OR_RETURN(options_.choice.hash_slots, ParseSlotList(args_.slots));
+    return absl::OkStatus();
   }
 
   // A wrong address or password is reported before the long download.
@@ -263,10 +263,11 @@ std::vector<Option> RestoreChoiceOptions(RestoreArguments* args) {
            .value = &choice.user,
            .help = "Only whole databases of this user",
            .completes = Completes::kUser},
-          {.name = "--slots",
+          {.name = "--slot-range",
            .value = &args->slots,
            .help = "Only keys of these hash slots, such as 0-5460,7000",
-           .value_name = "SLOTS"},
+           .value_name = "SLOTS",
+           .old_name = "--slots"},
           {.name = "--only",
            .value = &args->only,
            .help = "Only this kind of database",

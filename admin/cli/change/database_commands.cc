@@ -8,13 +8,16 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "admin/cli/change/owner_option.h"
 #include "admin/cli/commands.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/render.h"
 #include "admin/rpc/wire_names.h"
 #include "admin/session/choose.h"
 #include "admin/session/cluster_client.h"
 #include "admin/view/ownership_text.h"
 #include "node/resp/numbers.h"
+#include "slots/base/plain_text.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
 
@@ -42,11 +45,7 @@ std::vector<Option> NameOptions(DatabaseArguments* args) {
            .value = &args->number,
            .help = "The number that clients SELECT",
            .required = true,
-           .range = Option::Range{0, std::numeric_limits<int>::max()}},
-          {.name = "--user",
-           .value = &args->user,
-           .help = "The ACL user whose database it is (a --user for the login goes before "
-                   "'database')"}};
+           .range = Option::Range{0, std::numeric_limits<int>::max()}}};
 }
 
 void AddLimitOptions(DatabaseArguments* args, std::vector<Option>* options) {
@@ -117,23 +116,29 @@ absl::Status CheckIsolated(const DatabaseArguments& args, const wire::Database& 
       "run slotmesh database set with --isolated");
 }
 
-// Says what a new database means for its user. `before` is the status without that database.
-void ExplainUser(const Invocation& cli, const wire::CreateDatabaseReply& reply,
-                 const wire::ClusterStatus& before) {
+// What a new database means for its user. `before` is the status without that database.
+std::vector<std::string> OwnerWarnings(const wire::CreateDatabaseReply& reply,
+                                       const wire::ClusterStatus& before) {
   const std::string& user = reply.database().name().user();
-  if (user.empty()) return;
   const auto count_of = [&before](const std::string& owner) {
     return std::count_if(before.databases().begin(), before.databases().end(),
                          [&](const wire::Database& old) { return old.name().user() == owner; });
   };
-  if (reply.unknown_user()) {
-    cli.environment.err(absl::StrCat("warning: the node has no ACL user '", user, "' yet\n"));
-  }
+  std::vector<std::string> warnings;
+  if (reply.unknown_user())
+    warnings.push_back(absl::StrCat("warning: the node has no ACL user '", user, "' yet"));
   if (count_of(user) == 0 && count_of("") > 0) {
-    cli.environment.err(absl::StrCat("warning: user '", user, "' does not see the ",
-                                     Counted(count_of(""), "shared database"), " from now on\n"));
+    warnings.push_back(absl::StrCat("warning: user '", user, "' does not see the ",
+                                    Counted(count_of(""), "shared database"), " from now on"));
   }
-  if (cli.json) return;
+  return warnings;
+}
+
+void ExplainUser(const Invocation& cli, const wire::CreateDatabaseReply& reply,
+                 const wire::ClusterStatus& before) {
+  for (const std::string& warning : OwnerWarnings(reply, before))
+    cli.environment.err(PrintableText(warning) + "\n");
+  if (cli.json || reply.database().name().user().empty()) return;
   cli.environment.out(
       reply.database().isolated()
           ? "the user has its own channels, scripts, function libraries and tracking\n"
@@ -152,6 +157,12 @@ int CreateDatabase(const Invocation& cli, const DatabaseArguments& args) {
   if (!args.member.empty()) {
     if (auto named = cli.ToId(status, request.mutable_on()); !named.ok()) return cli.Fail(named);
   }
+  if (cli.dry_run) {
+    DryRun run;
+    const absl::Status rehearsed = run.Rehearse(cluster->entry(), request);
+    run.notes = OwnerWarnings(run.ReplyAs<wire::CreateDatabaseReply>(), status);
+    return run.Show(cli, rehearsed);
+  }
   const auto reply = cluster->entry().Call<wire::CreateDatabaseReply>(request);
   if (!reply.ok()) return cli.Fail(reply.status());
   if (auto done = CheckIsolated(args, reply->database()); !done.ok()) return cli.Fail(done);
@@ -168,12 +179,14 @@ Subcommand CreateDatabaseCommand() {
                      .help = "A member of the shard that gets it (else: the least loaded shard)",
                      .completes = Completes::kMember});
   AddLimitOptions(args.get(), &options);
-  return {.name = "create",
-          .summary = "Create an empty database",
-          .examples = {{"Create a cache with its own limit",
-                        "database create 1 --maxmemory 2gb --maxmemory-policy allkeys-lru"}},
-          .options = std::move(options),
-          .action = WithArguments(&CreateDatabase, args)};
+  return WithOwner(
+      {.name = "create",
+       .summary = "Create an empty database",
+       .examples = {{"Create a cache with its own limit",
+                     "database create 1 --maxmemory 2gb --maxmemory-policy allkeys-lru"}},
+       .options = std::move(options),
+       .action = WithArguments(&CreateDatabase, args)},
+      &args->user);
 }
 
 int ShowDatabases(const Invocation& cli) {
@@ -194,9 +207,8 @@ int MoveDatabase(const Invocation& cli, const DatabaseArguments& args) {
   request.set_to(args.member);
   if (auto named = cli.ToId(cluster->status(), request.mutable_to()); !named.ok())
     return cli.Fail(named);
-  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return cluster->entry().Change(request, on_progress);
-  });
+  request.set_refuse_evictions(!cli.accepts_evictions);
+  return RunOrRehearse(cli, cluster->entry(), request);
 }
 
 Subcommand MoveDatabaseCommand() {
@@ -207,11 +219,13 @@ Subcommand MoveDatabaseCommand() {
                      .help = "A member of the shard that gets it",
                      .required = true,
                      .completes = Completes::kMember});
-  return {.name = "move",
-          .summary = "Move a database to another shard while clients use it",
-          .examples = {{"Move database 1 to the shard of db2", "database move 1 --to db2:7000"}},
-          .options = std::move(options),
-          .action = WithArguments(&MoveDatabase, args)};
+  return WithOwner(
+      {.name = "move",
+       .summary = "Move a database to another shard while clients use it",
+       .examples = {{"Move database 1 to the shard of db2", "database move 1 --to db2:7000"}},
+       .options = std::move(options),
+       .action = WithArguments(&MoveDatabase, args)},
+      &args->user);
 }
 
 int LimitDatabase(const Invocation& cli, const DatabaseArguments& args) {
@@ -224,9 +238,19 @@ int LimitDatabase(const Invocation& cli, const DatabaseArguments& args) {
   if (auto read = ReadLimit(args, &request); !read.ok()) return cli.Fail(read);
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
+  request.set_refuse_evictions(!cli.accepts_evictions);
+  if (cli.dry_run) {
+    DryRun run;
+    const absl::Status rehearsed = run.Rehearse(cluster->entry(), request);
+    const auto reply = run.ReplyAs<wire::LimitDatabaseReply>();
+    run.notes.assign(reply.warnings().begin(), reply.warnings().end());
+    return run.Show(cli, rehearsed);
+  }
   const auto reply = cluster->entry().Call<wire::LimitDatabaseReply>(request);
   if (!reply.ok()) return cli.Fail(reply.status());
   if (auto done = CheckIsolated(args, reply->database()); !done.ok()) return cli.Fail(done);
+  for (const std::string& warning : reply->warnings())
+    cli.environment.err(PrintableText(warning) + "\n");
   return ShowDatabase(cli, reply->database(), cluster->status());
 }
 
@@ -234,11 +258,12 @@ Subcommand LimitDatabaseCommand() {
   const auto args = std::make_shared<DatabaseArguments>();
   std::vector<Option> options = NameOptions(args.get());
   AddLimitOptions(args.get(), &options);
-  return {.name = "set",
-          .summary = "Change a database's limit or policy, or isolate its user",
-          .examples = {{"Raise a limit", "database set 1 --maxmemory 4gb"}},
-          .options = std::move(options),
-          .action = WithArguments(&LimitDatabase, args)};
+  return WithOwner({.name = "set",
+                    .summary = "Change a database's limit or policy, or isolate its user",
+                    .examples = {{"Raise a limit", "database set 1 --maxmemory 4gb"}},
+                    .options = std::move(options),
+                    .action = WithArguments(&LimitDatabase, args)},
+                   &args->user);
 }
 
 // Returns OK if the user agrees to lose the database's keys.
@@ -257,16 +282,17 @@ absl::Status ConfirmDeletion(const Invocation& cli, const ClusterClient& cluster
 
 int DeleteDatabase(const Invocation& cli, const DatabaseArguments& args) {
   const absl::Status can_ask = cli.CheckCanAsk("to delete the database and its keys");
-  if (!args.yes && !can_ask.ok()) return cli.Fail(can_ask);
+  if (!args.yes && !cli.dry_run && !can_ask.ok()) return cli.Fail(can_ask);
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
-  if (!args.yes) {
+  if (!args.yes && !cli.dry_run) {
     if (auto agreed = ConfirmDeletion(cli, *cluster, args.name()); !agreed.ok()) {
       return cli.Fail(agreed);
     }
   }
   wire::DeleteDatabaseRequest request;
   *request.mutable_name() = ToWire(args.name());
+  if (cli.dry_run) return ShowDryRun(cli, cluster->entry(), request);
   const absl::Status deleted = cluster->entry().Call<wire::DeleteDatabaseReply>(request).status();
   if (!deleted.ok()) return cli.Fail(deleted);
   cli.environment.out(cli.json
@@ -284,18 +310,21 @@ Subcommand DeleteDatabaseCommand() {
   const auto args = std::make_shared<DatabaseArguments>();
   std::vector<Option> options = NameOptions(args.get());
   options.push_back({.name = "--yes", .value = &args->yes, .help = "Do not ask"});
-  return {.name = "delete",
-          .summary = "Delete a database and its keys",
-          .examples = {{"Delete database 1 after a confirmation", "database delete 1"}},
-          .options = std::move(options),
-          .action = WithArguments(&DeleteDatabase, args)};
+  return WithOwner({.name = "delete",
+                    .summary = "Delete a database and its keys",
+                    .examples = {{"Delete database 1 after a confirmation", "database delete 1"}},
+                    .options = std::move(options),
+                    .action = WithArguments(&DeleteDatabase, args)},
+                   &args->user);
 }
 
 int ShareDatabases(const Invocation& cli, const DatabaseArguments& args) {
+  if (args.user.empty()) return cli.Fail(absl::InvalidArgumentError("--owner is required"));
   const auto session = cli.Connect();
   if (!session.ok()) return cli.Fail(session.status());
   wire::ShareDatabasesRequest request;
   request.set_user(args.user);
+  if (cli.dry_run) return ShowDryRun(cli, *session->client, request);
   const absl::Status shared = session->client->Call<wire::ShareDatabasesReply>(request).status();
   if (!shared.ok()) return cli.Fail(shared);
   cli.environment.out(cli.json ? FieldsJson({{"shared", args.user}})
@@ -307,14 +336,12 @@ int ShareDatabases(const Invocation& cli, const DatabaseArguments& args) {
 
 Subcommand ShareDatabasesCommand() {
   const auto args = std::make_shared<DatabaseArguments>();
-  return {.name = "share",
-          .summary = "End a user's isolation, and show it the shared databases if it has none",
-          .examples = {{"End the isolation of the user app", "database share --user app"}},
-          .options = {{.name = "--user",
-                       .value = &args->user,
-                       .help = "The ACL user (a --user for the login goes before 'database')",
-                       .required = true}},
-          .action = WithArguments(&ShareDatabases, args)};
+  return WithOwner(
+      {.name = "share",
+       .summary = "End a user's isolation, and show it the shared databases if it has none",
+       .examples = {{"End the isolation of the user app", "database share --owner app"}},
+       .action = WithArguments(&ShareDatabases, args)},
+      &args->user);
 }
 
 }  // namespace
@@ -323,16 +350,16 @@ std::vector<Subcommand> DatabaseCommands() {
   return {{
       .name = "database",
       .summary = "Manage the whole databases of the single port",
-      .subcommands = {CreateDatabaseCommand(),
+      .subcommands = {WithDryRun(CreateDatabaseCommand()),
                       {.name = "list",
                        .summary = "List the databases with their nodes, sizes and limits",
                        .examples = {{"See where each database is", "database list"}},
                        .action = &ShowDatabases,
                        .read_only = true},
-                      MoveDatabaseCommand(),
-                      LimitDatabaseCommand(),
-                      DeleteDatabaseCommand(),
-                      ShareDatabasesCommand()},
+                      WithDryRun(MayEvict(MoveDatabaseCommand())),
+                      WithDryRun(MayEvict(LimitDatabaseCommand())),
+                      WithDryRun(DeleteDatabaseCommand()),
+                      WithDryRun(ShareDatabasesCommand())},
   }};
 }
 

@@ -6,9 +6,11 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
-#include "admin/cli/change/locked_joiner.h"
+#include "admin/cli/change/data_move.h"
+#include "admin/cli/change/joiner.h"
 #include "admin/cli/commands.h"
-#include "admin/cli/render.h"
+#include "admin/cli/dry_run.h"
+#include "admin/cli/slot_list.h"
 #include "admin/session/newcomer.h"
 
 namespace slotmesh::admin {
@@ -42,9 +44,8 @@ int Create(const Invocation& cli, const CreateArguments& args) {
     if (!address.ok()) return cli.Fail(address.status());
     *request.add_others() = *std::move(address);
   }
-  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return session->client->Change(request, on_progress);
-  });
+  request.set_refuse_evictions(!cli.accepts_evictions);
+  return RunOrRehearse(cli, *session->client, request);
 }
 
 Subcommand CreateCommand() {
@@ -77,26 +78,13 @@ struct AddNodeArguments {
 int AddNode(const Invocation& cli, const AddNodeArguments& args) {
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
-  wire::AddNodeRequest request;
-  request.set_accept_data_loss(args.accept_data_loss);
-  if (!args.replica_of.empty()) {
-    const auto member = cli.FindMember(cluster->status(), args.replica_of);
-    if (!member.ok()) return cli.Fail(member.status());
-    const absl::Status able = CheckCanReplicate(cluster->entry(), args.node, **member, cli.connect);
-    if (!able.ok()) return cli.Fail(able);
-    request.set_replica_of((*member)->id());
-  }
-  const absl::Status ready =
-      PrepareJoiner(args.node, cli.connect, cluster->status(), args.accept_data_loss);
-  auto address = ready.ok() ? LocateForJoin(args.node, cli.connect) : ready;
-  if (absl::IsUnauthenticated(ready)) {
-    address = LocateLockedJoiner(cli, cluster->status(), args.node, ready);
-  }
-  if (!address.ok()) return cli.Fail(address.status());
-  *request.mutable_node() = *std::move(address);
-  const int code = cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return cluster->entry().Change(request, on_progress);
-  });
+  absl::StatusOr<const wire::Node*> member = nullptr;
+  if (!args.replica_of.empty()) member = cli.FindMember(cluster->status(), args.replica_of);
+  if (!member.ok()) return cli.Fail(member.status());
+  const auto joiner = ReadyJoiner(cli, *cluster, args.node, *member, args.accept_data_loss);
+  if (!joiner.ok()) return cli.Fail(joiner.status());
+  if (cli.dry_run) return joiner->rehearsed.Show(cli);
+  const int code = RunOrRehearse(cli, cluster->entry(), joiner->request);
   WarnIfOpen(args.node, cli.connect, cli.environment);  // The join may change its users.
   return code;
 }
@@ -127,43 +115,42 @@ Subcommand AddNodeCommand() {
 struct ReshardArguments {
   std::string to;
   int slots = 0;
+  std::string slot_range;
   std::vector<std::string> from;
   bool yes = false;
-  bool dry_run = false;
 };
 
 int Reshard(const Invocation& cli, const ReshardArguments& args) {
-  const bool ask = !args.yes && !args.dry_run;
+  if (args.slots == 0 && args.slot_range.empty())
+    return cli.Fail(absl::InvalidArgumentError("--slots or --slot-range is required"));
+  if (const auto named = ParseSlotList(args.slot_range); args.slots == 0 && !named.ok())
+    return cli.Fail(named.status());
+  const bool asks = !args.yes && !cli.dry_run;
   const absl::Status can_ask = cli.CheckCanAsk("to move the slots, or --dry-run to see the plan");
-  if (ask && !can_ask.ok()) return cli.Fail(can_ask);
+  if (asks && !can_ask.ok()) return cli.Fail(can_ask);
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
-  const wire::ClusterStatus& names = cluster->status();
+  const auto target = cli.FindMember(cluster->status(), args.to);
+  if (!target.ok()) return cli.Fail(target.status());
+  if (args.slots == 0) {
+    wire::MoveSlotsRequest request;
+    request.set_to((*target)->id());
+    request.set_slots(args.slot_range);
+    request.set_refuse_evictions(!cli.accepts_evictions);
+    return RunDataMove(cli, *cluster,
+                       {.request = request, .asks = asks, .newer_option = "--slot-range"});
+  }
   wire::ReshardRequest request;
-  request.set_to(args.to);
-  if (auto named = cli.ToId(names, request.mutable_to()); !named.ok()) return cli.Fail(named);
+  request.set_to((*target)->id());
   request.set_slots(static_cast<uint32_t>(args.slots));
+  request.set_refuse_evictions(!cli.accepts_evictions);
   for (std::string from : args.from) {
-    if (auto named = cli.ToId(names, &from); !named.ok()) return cli.Fail(named);
+    if (auto named = cli.ToId(cluster->status(), &from); !named.ok()) return cli.Fail(named);
     request.add_from(from);
   }
-  request.set_dry_run(true);
-  wire::Progress plan;
-  const absl::Status planned =
-      cluster->entry().Change(request, [&](const wire::Progress& progress) {
-        if (progress.phase() == "plan") plan = progress;
-      });
-  if (!planned.ok()) return cli.Fail(planned);
-  if (args.dry_run && cli.json) cli.environment.out(PlanJson(plan));
-  if (!cli.json) cli.environment.out(PlanText(plan, names, cli.terminal_width()));
-  if (args.dry_run) return kExitOk;
-  if (ask && !cli.Confirm(absl::StrCat("Move ", plan.slots_total(), " slots?"))) {
-    return cli.Fail(absl::CancelledError("nothing was moved"));
-  }
-  request.set_dry_run(false);
-  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return cluster->entry().Change(request, on_progress);
-  });
+  wire::ReshardRequest plan = request;
+  plan.set_dry_run(true);
+  return RunDataMove(cli, *cluster, {.request = request, .plan_request = &plan, .asks = asks});
 }
 
 Subcommand ReshardCommand() {
@@ -172,7 +159,8 @@ Subcommand ReshardCommand() {
       .name = "reshard",
       .summary = "Move slots to a node while it serves clients",
       .examples = {{"Move 1000 slots between two nodes",
-                    "reshard --from db1:7000 --to db4:7000 --slots 1000"}},
+                    "reshard --from db1:7000 --to db4:7000 --slots 1000"},
+                   {"Move one hot slot", "reshard --to 7001 --slot-range 866"}},
       .options = {{.name = "--to",
                    .value = &args->to,
                    .help = "The node that gets them",
@@ -181,15 +169,20 @@ Subcommand ReshardCommand() {
                   {.name = "--slots",
                    .value = &args->slots,
                    .help = "How many",
-                   .required = true,
                    .range = Option::Range{1, 16384}},
+                  {.name = "--slot-range",
+                   .value = &args->slot_range,
+                   .help = "Move exactly these slots, such as 866 or 0-99,866",
+                   .value_name = "SLOTS",
+                   .comma_separated = true,
+                   .excludes = "--slots"},
                   {.name = "--from",
                    .value = &args->from,
                    .help = "The nodes that give them (all others, if not named)",
                    .comma_separated = true,
+                   .excludes = "--slot-range",
                    .completes = Completes::kMember},
-                  {.name = "--yes", .value = &args->yes, .help = "Do not ask"},
-                  {.name = "--dry-run", .value = &args->dry_run, .help = "Show the plan only"}},
+                  {.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&Reshard, args),
   };
 }
@@ -198,36 +191,8 @@ struct RebalanceArguments {
   std::string by = "slots";
   std::vector<std::string> weights;  // Each is "NODE=WEIGHT".
   double threshold_percent = -1;     // Negative if it is not given.
-  bool dry_run = false;
+  bool yes = false;
 };
-
-// Prints the loads and the plan as text. With JSON, it adds the loads to the plan and the result.
-absl::Status RunRebalance(const Invocation& cli, const RebalanceArguments& args,
-                          const wire::RebalanceRequest& request, AdminClient& client,
-                          const wire::ClusterStatus& names, const AdminClient::OnProgress& next) {
-  wire::RebalanceByLoadRequest by_load;
-  by_load.set_by(args.by == "cpu" ? by_load.CPU : by_load.MEMORY);
-  *by_load.mutable_options() = request;
-  const size_t width = args.by == "slots" ? cli.terminal_width() : cli.environment.width;
-  wire::Progress balance;
-  const auto show = [&](wire::Progress progress) {
-    if (progress.phase() == "balance") {
-      balance = progress;
-      if (!cli.json) cli.environment.out(BalanceText(balance, names, args.by == "cpu", width));
-    }
-    if (!cli.json && !progress.plan().empty())
-      cli.environment.out(PlanText(progress, names, width));
-    if (progress.phase() == "plan" || progress.finished()) {
-      *progress.mutable_balances() = balance.balances();
-      *progress.mutable_obstacles() = balance.obstacles();
-    }
-    next(progress);
-  };
-  if (args.by == "slots") return client.Change(request, show);
-  absl::Status status = client.Change(by_load, show);
-  if (!absl::IsUnimplemented(status)) return status;
-  return absl::FailedPreconditionError("the member runs an older release, which knows no --by");
-}
 
 int Rebalance(const Invocation& cli, const RebalanceArguments& args) {
   // Measured loads vary more than numbers of slots do.
@@ -235,7 +200,7 @@ int Rebalance(const Invocation& cli, const RebalanceArguments& args) {
   wire::RebalanceRequest request;
   request.set_threshold_percent(args.threshold_percent < 0 ? usual_threshold
                                                            : args.threshold_percent);
-  request.set_dry_run(args.dry_run);
+  request.set_refuse_evictions(!cli.accepts_evictions);
   for (const std::string& text : args.weights) {
     wire::Weight* const weight = request.add_weights();
     const size_t equals = text.rfind('=');
@@ -253,17 +218,23 @@ int Rebalance(const Invocation& cli, const RebalanceArguments& args) {
     if (auto named = cli.ToId(cluster->status(), weight.mutable_node()); !named.ok())
       return cli.Fail(named);
   }
-  const auto rebalance = [&](const AdminClient::OnProgress& on_progress) {
-    return RunRebalance(cli, args, request, cluster->entry(), cluster->status(), on_progress);
-  };
-  if (!cli.json || !args.dry_run) return cli.ShowProgress(rebalance);
-  wire::Progress plan;
-  const absl::Status status = rebalance([&](const wire::Progress& progress) {
-    if (progress.phase() == "plan") plan = progress;
-  });
-  if (!status.ok()) return cli.Fail(status);
-  cli.environment.out(PlanJson(plan));
-  return kExitOk;
+  const bool asks = !args.yes && IsInteractive(cli);
+  if (args.by == "slots") {
+    wire::RebalanceRequest plan = request;
+    plan.set_dry_run(true);
+    return RunDataMove(cli, *cluster, {.request = request, .plan_request = &plan, .asks = asks});
+  }
+  wire::RebalanceByLoadRequest by_load;
+  by_load.set_by(args.by == "cpu" ? by_load.CPU : by_load.MEMORY);
+  *by_load.mutable_options() = request;
+  wire::RebalanceByLoadRequest plan = by_load;
+  plan.mutable_options()->set_dry_run(true);
+  return RunDataMove(cli, *cluster,
+                     {.request = by_load,
+                      .plan_request = &plan,
+                      .asks = asks,
+                      .by_cpu = args.by == "cpu",
+                      .newer_option = "--by"});
 }
 
 Subcommand RebalanceCommand() {
@@ -290,7 +261,7 @@ Subcommand RebalanceCommand() {
                            "memory and cpu)",
                    .value_name = "PERCENT",
                    .range = Option::Range{0, 100}},
-                  {.name = "--dry-run", .value = &args->dry_run, .help = "Show the plan only"}},
+                  {.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&Rebalance, args),
   };
 }
@@ -299,10 +270,10 @@ Subcommand RebalanceCommand() {
 
 std::vector<Subcommand> LayoutCommands() {
   return {
-      CreateCommand(),
-      AddNodeCommand(),
-      ReshardCommand(),
-      RebalanceCommand(),
+      WithDryRun(MayEvict(CreateCommand())),
+      WithDryRun(AddNodeCommand()),
+      WithDryRun(MayEvict(ReshardCommand())),
+      WithDryRun(MayEvict(RebalanceCommand())),
   };
 }
 

@@ -9,8 +9,11 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "admin/cli/change/data_move.h"
+#include "admin/cli/change/joiner.h"
 #include "admin/cli/change/rolling_restart.h"
 #include "admin/cli/commands.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/module_report.h"
 #include "admin/cli/render.h"
 #include "admin/rpc/wire_enums.h"
@@ -33,8 +36,15 @@ absl::Status RunCommand(const std::string& command, const wire::Node& node, bool
   return absl::AbortedError(absl::StrCat("the command failed (", how, "): ", line));
 }
 
+wire::FailoverRequest HandOverRequest(bool accepts_evictions) {
+  wire::FailoverRequest request;
+  request.set_refuse_evictions(!accepts_evictions);
+  return request;
+}
+
 struct MemberArguments {
   std::string member;
+  bool yes = false;
 };
 
 int Drain(const Invocation& cli, const MemberArguments& args) {
@@ -44,9 +54,11 @@ int Drain(const Invocation& cli, const MemberArguments& args) {
   if (!member.ok()) return cli.Fail(member.status());
   wire::DrainRequest request;
   request.set_node((*member)->id());
-  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return cluster->entry().Change(request, on_progress);
-  });
+  request.set_refuse_evictions(!cli.accepts_evictions);
+  return RunDataMove(cli, *cluster,
+                     {.request = request,
+                      .asks = !args.yes && IsInteractive(cli),
+                      .question = absl::StrCat("Drain ", AddressText(**member), "?")});
 }
 
 Subcommand DrainCommand() {
@@ -59,13 +71,15 @@ Subcommand DrainCommand() {
                    .value = &args->member,
                    .help = "The node",
                    .required = true,
-                   .completes = Completes::kMember}},
+                   .completes = Completes::kMember},
+                  {.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&Drain, args),
   };
 }
 
 struct RemoveNodeArguments {
   std::string member;
+  bool yes = false;
   bool accept_data_loss = false;
 };
 
@@ -77,9 +91,11 @@ int RemoveNode(const Invocation& cli, const RemoveNodeArguments& args) {
   wire::RemoveNodeRequest request;
   request.set_accept_data_loss(args.accept_data_loss);
   request.set_node((*member)->id());
-  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return cluster->entry().Change(request, on_progress);
-  });
+  request.set_refuse_evictions(!args.accept_data_loss);
+  return RunDataMove(cli, *cluster,
+                     {.request = request,
+                      .asks = !args.yes && IsInteractive(cli),
+                      .question = absl::StrCat("Remove ", AddressText(**member), "?")});
 }
 
 Subcommand RemoveNodeCommand() {
@@ -95,7 +111,8 @@ Subcommand RemoveNodeCommand() {
                    .completes = Completes::kMember},
                   {.name = "--accept-data-loss",
                    .value = &args->accept_data_loss,
-                   .help = "If it is a dead primary: discard its keys, share out its slots empty"}},
+                   .help = "Also if the others must evict keys, or a dead primary's keys are lost"},
+                  {.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&RemoveNode, args),
   };
 }
@@ -123,31 +140,27 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
         " --accept-data-loss")));
   }
   const wire::Node* const primary = PrimaryOf(before, old.shard());
-  if (primary != nullptr) {
-    const absl::Status able =
-        CheckCanReplicate(cluster->entry(), args.new_address, *primary, cli.connect);
-    if (!able.ok()) return cli.Fail(able);
+  auto joiner = ReadyJoiner(cli, *cluster, args.new_address, primary, args.accept_data_loss);
+  if (!joiner.ok()) return cli.Fail(joiner.status());
+  if (!joiner->login.ok()) return cli.Fail(joiner->login);
+  if (cli.dry_run) {  // The new node cannot rehearse its own steps before it has joined.
+    std::vector<std::string>& steps = joiner->rehearsed.steps;
+    if (IsPrimary(old))
+      steps.push_back(
+          absl::StrCat("promote ", args.new_address, " in place of ", AddressText(old)));
+    steps.push_back(absl::StrCat("remove ", AddressText(old), " from the cluster"));
+    return joiner->rehearsed.Show(cli);
   }
-  if (auto ready = PrepareJoiner(args.new_address, cli.connect, before, args.accept_data_loss);
-      !ready.ok()) {
-    return cli.Fail(ready);
-  }
-  std::string new_id;  // The new node may have the address of the old one.
-  auto address = LocateForJoin(args.new_address, cli.connect, &new_id);
-  if (!address.ok()) return cli.Fail(address.status());
   const auto work = [&](const AdminClient::OnProgress& on_progress) -> absl::Status {
-    wire::AddNodeRequest add;
-    *add.mutable_node() = *address;
-    add.set_accept_data_loss(args.accept_data_loss);
-    if (primary != nullptr) add.set_replica_of(primary->id());
-    if (auto done = cluster->entry().Change(add, on_progress); !done.ok()) return done;
+    RETURN_IF_ERROR(cluster->entry().Change(joiner->request, on_progress));
     const auto now = cluster->entry().Status();
     if (!now.ok()) return now.status();
-    const auto joined = FindMember(*now, new_id);
+    const auto joined = FindMember(*now, joiner->id);  // It may have the old node's address.
     if (!joined.ok()) return joined.status();
     const wire::Node* const leaving = FindById(*now, old.id());
     if (leaving != nullptr && IsPrimary(*leaving) && primary != nullptr) {
-      RETURN_IF_ERROR(cluster->Change(**joined, wire::FailoverRequest(), on_progress));
+      RETURN_IF_ERROR(
+          cluster->Change(**joined, HandOverRequest(args.accept_data_loss), on_progress));
     }
     wire::RemoveNodeRequest remove;
     remove.set_node(old.id());
@@ -164,19 +177,20 @@ Subcommand ReplaceNodeCommand() {
       .name = "replace-node",
       .summary = "Give a member's role and data to a fresh node",
       .examples = {{"Move from db2 to db5", "replace-node db2:7000 db5:7000"}},
-      .options = {{.name = "member",
-                   .value = &args->member,
-                   .help = "The member that goes",
-                   .required = true,
-                   .completes = Completes::kMember},
-                  {.name = "new",
-                   .value = &args->new_address,
-                   .help = "HOST:PORT of the new node",
-                   .required = true,
-                   .completes = Completes::kAddress},
-                  {.name = "--accept-data-loss",
-                   .value = &args->accept_data_loss,
-                   .help = "Remove the keys that the new node holds"}},
+      .options =
+          {{.name = "member",
+            .value = &args->member,
+            .help = "The member that goes",
+            .required = true,
+            .completes = Completes::kMember},
+           {.name = "new",
+            .value = &args->new_address,
+            .help = "HOST:PORT of the new node",
+            .required = true,
+            .completes = Completes::kAddress},
+           {.name = "--accept-data-loss",
+            .value = &args->accept_data_loss,
+            .help = "Remove the keys that the new node holds, and let it evict what does not fit"}},
       .action = WithArguments(&ReplaceNode, args),
   };
 }
@@ -211,6 +225,7 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
   const bool is_primary = IsPrimary(*next);
   const std::string name = NodeName(status, next->id());
   if (is_primary ? args.promote : args.step_down) {
+    if (cli.dry_run) return DryRun().Show(cli);
     return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
       wire::Progress done;
       done.set_phase("done");
@@ -225,18 +240,17 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
     return cli.Fail(
         absl::FailedPreconditionError(absl::StrCat(name, " has no replica that could take over")));
   }
-  if (!args.promote && !args.step_down) {
+  if (!args.promote && !args.step_down && !cli.dry_run) {
     cli.ForText().out(absl::StrCat(name, is_primary ? " steps down" : " is promoted", ". Without ",
                                    is_primary ? "--step-down" : "--promote",
                                    ", repeating this command reverses that.\n"));
   }
   cli.ForText().out(ModuleWarnings(*cluster, next->shard()));
-  wire::FailoverRequest request;
+  wire::FailoverRequest request = HandOverRequest(args.accept_data_loss);
   request.set_force(args.force);
-  request.set_accept_data_loss(args.accept_data_loss);
-  return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    return cluster->Change(*next, request, on_progress);
-  });
+  request.set_accept_data_loss(args.force && args.accept_data_loss);
+  const absl::StatusOr<AdminClient*> replica = cluster->AdminOf(*next);
+  return replica.ok() ? RunOrRehearse(cli, **replica, request) : cli.Fail(replica.status());
 }
 
 Subcommand FailoverCommand() {
@@ -256,8 +270,8 @@ Subcommand FailoverCommand() {
                    .help = "Do not ask the primary; what it wrote last may be lost"},
                   {.name = "--accept-data-loss",
                    .value = &args->accept_data_loss,
-                   .help = "Also where writes that were acknowledged as synced are lost",
-                   .needs = "--force"},
+                   .help =
+                       "Also if the replica must evict keys or, with --force, lacks synced writes"},
                   {.name = "--promote",
                    .value = &args->promote,
                    .help = "Do nothing if the member is the primary already"},
@@ -296,6 +310,7 @@ struct RollingRestartArguments {
 int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
   auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
+  DryRun run;
   RestartEnvironment environment;
   environment.look = [&](const std::string& without) -> absl::StatusOr<wire::ClusterStatus> {
     RETURN_IF_ERROR(cluster->RefreshWithout(without));
@@ -305,8 +320,13 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
     const auto status = cluster->Call<wire::ClusterStatus>(node, wire::StatusRequest());
     return status.ok() && IsServing(*status);
   };
-  environment.fail_over = [&](const wire::Node& node) {
-    return cluster->Change(node, wire::FailoverRequest(), [](const wire::Progress&) {});
+  environment.fail_over = [&](const wire::Node& node) -> absl::Status {
+    const wire::FailoverRequest request = HandOverRequest(args.accept_data_loss);
+    ASSIGN_OR_RETURN(AdminClient* const replica, cluster->AdminOf(node));
+    if (cli.dry_run) return run.Rehearse(*replica, request);
+    return replica->Change(request, [&](const wire::Progress& progress) {
+      if (progress.phase() == "risk") environment.report(progress.text());
+    });
   };
   environment.check_restart = [&](const wire::Node& node) {
     // A command may start another program, or use other files.
@@ -324,12 +344,15 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
   environment.now = cli.environment.now;
   environment.sleep = cli.environment.sleep;
   environment.report = [&](const std::string& line) {
+    if (cli.dry_run) return run.steps.push_back(line);
     (cli.json ? cli.environment.err : cli.environment.out)(line + "\n");
   };
   const absl::Time start = cli.environment.now();
   const auto restarted = RestartAll(environment, {.allow_gaps = args.allow_gaps,
                                                   .accept_data_loss = args.accept_data_loss,
-                                                  .timeout_per_node = args.node_timeout});
+                                                  .timeout_per_node = args.node_timeout,
+                                                  .dry_run = cli.dry_run});
+  if (cli.dry_run) return run.Show(cli, restarted.status());
   if (!restarted.ok()) return cli.Fail(restarted.status());
   const double seconds = absl::ToDoubleSeconds(cli.environment.now() - start);
   cli.environment.out(cli.json
@@ -357,7 +380,7 @@ Subcommand RollingRestartCommand() {
             .help = "Also primaries without a replica, whose slots nobody serves meanwhile"},
            {.name = "--accept-data-loss",
             .value = &args->accept_data_loss,
-            .help = "Also such primaries without persistence, which lose their keys"},
+            .help = "Also if such a primary has no persistence, or a replica must evict keys"},
            {.name = "--node-timeout",
             .value = &args->node_timeout,
             .help = "How long to wait for each node's turn, and for its return",
@@ -371,8 +394,9 @@ Subcommand RollingRestartCommand() {
 
 std::vector<Subcommand> MemberCommands() {
   return {
-      DrainCommand(),    RemoveNodeCommand(),     ReplaceNodeCommand(),
-      FailoverCommand(), RollingRestartCommand(),
+      WithDryRun(MayEvict(DrainCommand())), WithDryRun(RemoveNodeCommand()),
+      WithDryRun(ReplaceNodeCommand()),     WithDryRun(FailoverCommand()),
+      WithDryRun(RollingRestartCommand()),
   };
 }
 

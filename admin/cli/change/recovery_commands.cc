@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "admin/cli/commands.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/render.h"
 #include "admin/session/cluster_client.h"
 #include "gossip/bus/refusal.h"
@@ -62,12 +63,13 @@ struct RecoverQuorumArguments {
 // The asked node finds the survivor that has most of the ledger, and passes the request to it.
 int RecoverQuorum(const Invocation& cli, const RecoverQuorumArguments& args) {
   const absl::Status can_ask = cli.CheckCanAsk("if the lost voters never come back");
-  if (!args.yes && !can_ask.ok()) return cli.Fail(can_ask);
+  if (!args.yes && !cli.dry_run && !can_ask.ok()) return cli.Fail(can_ask);
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
   const auto lost = FindLostVoters(*cluster);
   if (!lost.ok()) return cli.Fail(lost.status());
   if (!cli.json) cli.environment.out(Explanation(*lost));
+  if (cli.dry_run) return ShowDryRun(cli, cluster->entry(), wire::RecoverQuorumRequest());
   if (!args.yes && !cli.Confirm("Are they lost for good?")) {
     return cli.Fail(absl::CancelledError("nothing was changed"));
   }
@@ -92,6 +94,6 @@ Subcommand RecoverQuorumCommand() {
 
 }  // namespace
 
-std::vector<Subcommand> RecoveryCommands() { return {RecoverQuorumCommand()}; }
+std::vector<Subcommand> RecoveryCommands() { return {WithDryRun(RecoverQuorumCommand())}; }
 
 }  // namespace slotmesh::admin

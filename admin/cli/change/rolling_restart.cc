@@ -6,6 +6,7 @@
 #include "admin/cli/render.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
 
@@ -54,6 +55,11 @@ class Roll {
                                     able.message()));
     }
     for (const std::string& id : RestartOrder(*status)) {
+      if (options_.dry_run) {
+        RETURN_IF_ERROR(HandSlotsOver(*status, *FindById(*status, id)));
+        environment_.report("restart " + NodeName(*status, id));
+        continue;
+      }
       if (absl::Status done = RestartOne(id); !done.ok()) return done;
       restarted_.push_back(id);
     }
@@ -123,7 +129,8 @@ class Roll {
                                             static_cast<int>(node.database_count())),
                        " meanwhile (--allow-gaps restarts it all the same)"));
     }
-    environment_.report(absl::StrCat(NodeName(status, replica->id()), " takes over from ", name));
+    if (!options_.dry_run)
+      environment_.report(absl::StrCat(NodeName(status, replica->id()), " takes over from ", name));
     return Named(environment_.fail_over(*replica), name);
   }
 

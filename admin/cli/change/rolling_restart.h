@@ -47,6 +47,8 @@ struct RollingRestartOptions {
   // Restart such primaries even if they have no persistence and lose their keys.
   bool accept_data_loss = false;
   absl::Duration timeout_per_node = absl::Minutes(10);
+  // Only checks, and reports "restart NAME" for each member. `fail_over` must then change nothing.
+  bool dry_run = false;
 };
 
 // The ids of the members that were restarted, in that order.

@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/copy_support.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/import/import_report.h"
 #include "admin/cli/import/other_server.h"
 #include "admin/import/compare.h"
@@ -19,6 +20,7 @@
 #include "admin/restore/import_file.h"
 #include "admin/session/node_url.h"
 #include "slots/base/plain_text.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -39,14 +41,16 @@ int RunImportFile(const Invocation& cli, const ImportArguments& args) {
   const auto cluster = ClusterToFill(cli);
   if (!cluster.ok()) return cli.Fail(cluster.status());
   CopyLine line(cli);
-  const absl::StatusOr<ImportedFile> done =
-      ImportFile(args.other, *cluster, args.options.replace, [&](const ImportProgress& progress) {
+  const absl::StatusOr<ImportedFile> done = ImportFile(
+      args.other, *cluster, args.options.replace, cli.dry_run, [&](const ImportProgress& progress) {
         const bool interrupted = cli.environment.interrupted();
         line.Show(ImportProgressLine(progress));
         return !interrupted;
       });
   line.Close();
   if (!done.ok()) return FailCopy(cli, done.status());
+  if (cli.dry_run)
+    return DryRun{{StrCat("copy ", Counted(done->copied, "key"), " from ", args.other)}}.Show(cli);
   if (done->evicted > 0)
     cli.environment.err(absl::StrCat("Warning: ", DescribeEvictions(done->evicted), ".\n"));
   for (const std::string& warning : done->replica_warnings)
@@ -69,6 +73,7 @@ absl::StatusOr<ImportOptions> ResolveImportOptions(const Invocation& cli,
   const absl::StatusOr<OpenConnection> open_other = OtherPorts(cli, args.server);
   if (!open_other.ok()) return open_other.status();
   ImportOptions options = args.options;
+  options.dry_run = cli.dry_run;
   options.source = *other;
   options.open_source = *open_other;
   options.destination = *cluster;
@@ -80,6 +85,16 @@ absl::StatusOr<ImportOptions> ResolveImportOptions(const Invocation& cli,
     options.destination.name = "the destination";
   }
   return options;
+}
+
+DryRun DescribeCopy(const ImportOptions& options, const ImportResult& result) {
+  const std::string destination = ToText(options.destination.member);
+  DryRun run{{StrCat("copy ", Counted(result.copied, "key"), " from ", ToText(options.source),
+                     " to ", destination)}};
+  if (result.removed > 0)
+    run.steps.push_back(StrCat("delete ", Counted(result.removed, "key"), " from ", destination));
+  if (!options.once) run.steps.emplace_back("copy all changes until Ctrl-C");
+  return run;
 }
 
 int RunCopy(const Invocation& cli, const ImportArguments& args) {
@@ -106,6 +121,7 @@ int RunCopy(const Invocation& cli, const ImportArguments& args) {
     return !interrupted;
   });
   line.Close();
+  if (result.ok() && cli.dry_run) return DescribeCopy(*options, *result).Show(cli);
   return result.ok() ? ReportImport(cli, *options, *result) : FailCopy(cli, result.status());
 }
 
@@ -247,7 +263,7 @@ Subcommand CompareCommand() {
 }  // namespace
 
 std::vector<Subcommand> ImportCommands() {
-  return {ImportCommand(), ExportCommand(), CompareCommand()};
+  return {WithDryRun(ImportCommand()), WithDryRun(ExportCommand()), CompareCommand()};
 }
 
 }  // namespace slotmesh::admin

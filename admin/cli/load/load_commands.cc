@@ -209,8 +209,25 @@ void AddLoadRow(std::vector<std::string> cells, const SlotLoad& load, const Slot
   table->Add(std::move(cells));
 }
 
+// Names the command that moves the heaviest hash slot, if it has a large share and the lightest
+// shard would then still have less load than its owner has now.
+std::string MoveAdvice(const std::vector<NamedLoad>& shards, const std::vector<NamedLoad>& slots,
+                       uint64_t SlotLoad::*amount) {
+  constexpr uint64_t kHeavyPercent = 10;
+  if (slots.empty() || slots::IsWholeSlot(slots.front().load.slot)) return "";
+  const auto weigh = [amount](const NamedLoad& one) { return one.load.*amount; };
+  const NamedLoad& slot = slots.front();
+  const NamedLoad& lightest = *std::ranges::min_element(shards, {}, weigh);
+  const uint64_t of_owner = weigh(*std::ranges::find(shards, slot.node, &NamedLoad::node));
+  if (100 * weigh(slot) < kHeavyPercent * of_owner || weigh(lightest) + weigh(slot) >= of_owner)
+    return "";
+  return absl::StrCat(
+      "\nTo move the heaviest slot to the lightest shard:\n  slotmesh reshard --slot-range ",
+      slot.load.slot, " --to ", lightest.node, "\n");
+}
+
 int ShowSlotLoads(const Invocation& cli, MemberPorts& ports, const std::vector<NamedLoad>& shards,
-                  const std::vector<NamedLoad>& slots) {
+                  const std::vector<NamedLoad>& slots, const std::string& advice) {
   SlotLoad all;
   for (const NamedLoad& shard : shards) AddSlotLoad(shard.load, &all);
   Json json = {{"shards", Json::array()}, {"slots", Json::array()}};
@@ -234,7 +251,8 @@ int ShowSlotLoads(const Invocation& cli, MemberPorts& ports, const std::vector<N
     AddLoadRow({name, slot.node}, slot.load, all, &slot_table);
   }
   const size_t width = cli.environment.width;
-  return ports.Finish(shard_table.Render(width) + "\n" + slot_table.Render(width, {"KEYS"}), json);
+  return ports.Finish(
+      shard_table.Render(width) + "\n" + slot_table.Render(width, {"KEYS"}) + advice, json);
 }
 
 int Load(const Invocation& cli, const SlotLoadArguments& args) {
@@ -263,7 +281,7 @@ int Load(const Invocation& cli, const SlotLoadArguments& args) {
                                             : &SlotLoad::millirequests;
   KeepGreatest(
       args.count, [amount](const NamedLoad& slot) { return slot.load.*amount; }, &slots);
-  return ShowSlotLoads(cli, ports, shards, slots);
+  return ShowSlotLoads(cli, ports, shards, slots, MoveAdvice(shards, slots, amount));
 }
 
 Subcommand SlotLoadCommand() {

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/commands.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/live_view.h"
 #include "admin/cli/render.h"
 #include "admin/cli/view/diagnosis.h"
@@ -69,6 +70,7 @@ int AcceptEmpty(const Invocation& cli, const AcceptEmptyArguments& args) {
   if (!session.ok()) return cli.Fail(session.status());
   wire::AcceptEmptyRequest request;
   request.set_accept_data_loss(args.accept_data_loss);
+  if (cli.dry_run) return ShowDryRun(cli, *session->client, request);
   const auto reply = session->client->Call<wire::AcceptEmptyReply>(request);
   if (!reply.ok()) return cli.Fail(reply.status());
   if (reply->successor().empty()) {
@@ -141,10 +143,22 @@ struct UnblockArguments {
   std::string member;
 };
 
+int RehearseUnblock(const Invocation& cli, AdminClient& member) {
+  DryRun run;
+  const absl::Status status = run.Rehearse(member, wire::UnblockRequest());
+  const auto reply = run.ReplyAs<wire::UnblockReply>();
+  if (reply.killed_script()) run.steps.emplace_back("kill the busy script");
+  if (reply.ended_pause()) run.steps.emplace_back("end the pause");
+  if (reply.maxclients() != 0)
+    run.steps.push_back(absl::StrCat("raise maxclients to ", reply.maxclients()));
+  return run.Show(cli, status);
+}
+
 int Unblock(const Invocation& cli, const UnblockArguments& args) {
   const auto session =
       ConnectEvenIfBlocked(args.member, /*any_member=*/false, cli.connect, cli.environment);
   if (!session.ok()) return cli.Fail(session.status());
+  if (cli.dry_run) return RehearseUnblock(cli, *session->client);
   const auto done = session->client->Call<wire::UnblockReply>(wire::UnblockRequest());
   if (!done.ok()) return cli.Fail(done.status());
   cli.environment.out(cli.json
@@ -270,13 +284,13 @@ std::vector<Subcommand> ViewCommands() {
        .examples = {{"List the ranges of the cluster in the profile prod", "slots --profile prod"}},
        .action = &Slots,
        .read_only = true},
-      AcceptEmptyCommand(),
+      WithDryRun(AcceptEmptyCommand()),
       {.name = "check",
        .summary = "Find what is wrong, and what to do about it",
        .examples = {{"Check from a script, which gets exit code 1 for errors", "check -o json"}},
        .action = &Check,
        .read_only = true},
-      UnblockCommand(),
+      WithDryRun(UnblockCommand()),
       WatchCommand(),
       LogsCommand(),
   };

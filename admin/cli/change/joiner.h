@@ -1,0 +1,28 @@
+// Prepares a node for add-node or replace-node. Blocks.
+#ifndef SLOTMESH_ADMIN_CLI_CHANGE_JOINER_H_
+#define SLOTMESH_ADMIN_CLI_CHANGE_JOINER_H_
+
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "admin/cli/dry_run.h"
+#include "admin/session/cluster_client.h"
+
+namespace slotmesh::admin {
+
+struct Joiner {
+  absl::Status login;  // An error if the node admits the tool only after it has joined.
+  std::string id;      // Empty in that case.
+  wire::AddNodeRequest request;
+  DryRun rehearsed;  // The steps of the join, with --dry-run.
+};
+
+// Checks the node at `address`, and empties it if `accept_data_loss` is set. With --dry-run, it
+// rehearses that and the join instead. `replica_of` is null for a new primary.
+absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& cluster,
+                                   const std::string& address, const wire::Node* replica_of,
+                                   bool accept_data_loss);
+
+}  // namespace slotmesh::admin
+
+#endif  // SLOTMESH_ADMIN_CLI_CHANGE_JOINER_H_
