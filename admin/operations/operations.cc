@@ -50,6 +50,22 @@ bool AllHaveSlots(const SlotMap& map) {
   });
 }
 
+// Asks the serving primaries for slots without an owner of which they hold keys.
+absl::Status FindHeldSlots(ClusterControl& control, const SlotMap& map, RebalanceScope* scope) {
+  for (const ShardInfo& shard : map.data().shards) {
+    if (scope->down.contains(shard.id)) continue;
+    const absl::StatusOr<Holdings> holdings = control.HoldingsOf(shard.primary);
+    if (absl::IsUnimplemented(holdings.status())) continue;
+    if (!holdings.ok()) {
+      return Prefixed(holdings.status(),
+                      StrCat("cannot ask ", AddressOf(*map.FindNode(shard.primary)),
+                             " for its keys in slots without an owner: "));
+    }
+    scope->held[shard.id] = holdings->unowned_slots;
+  }
+  return absl::OkStatus();
+}
+
 void WarnOfAutoBalancer(const ClusterView& view, const OperationEnvironment& environment) {
   if (!view.balances_load) return;
   environment.Report("risk", "warning: cluster-auto-rebalance knows no weights, and may undo this");
@@ -294,7 +310,7 @@ absl::Status Operations::Rebalance(const NamedWeights& weights, double threshold
   RebalanceScope scope{.down = SkipUnfitShards(*view, environment_, EmptiedShards(*by_shard)),
                        .assigns_unowned = formed};
   if (formed && map.assigned_slots() < slots::kSlotCount) {
-    if (auto status = FindHeldSlots(map, &scope); !status.ok()) return status;
+    if (auto status = FindHeldSlots(control_, map, &scope); !status.ok()) return status;
   }
   absl::StatusOr<Plan> plan;
   if (view->databases.empty()) {
@@ -318,21 +334,6 @@ absl::Status Operations::RebalanceByLoad(const NamedWeights& weights, const Load
   const absl::StatusOr<Plan> plan =
       LoadPlanner(control_, environment_, *view).PlanAndReport(goal, *by_shard);
   return plan.ok() ? RunPlan(*plan, dry_run) : plan.status();
-}
-
-absl::Status Operations::FindHeldSlots(const SlotMap& map, RebalanceScope* scope) {
-  for (const ShardInfo& shard : map.data().shards) {
-    if (scope->down.contains(shard.id)) continue;
-    const absl::StatusOr<Holdings> holdings = control_.HoldingsOf(shard.primary);
-    if (absl::IsUnimplemented(holdings.status())) continue;
-    if (!holdings.ok()) {
-      return Prefixed(holdings.status(),
-                      StrCat("cannot ask ", AddressOf(*map.FindNode(shard.primary)),
-                             " for its keys in slots without an owner: "));
-    }
-    scope->held[shard.id] = holdings->unowned_slots;
-  }
-  return absl::OkStatus();
 }
 
 }  // namespace slotmesh::admin

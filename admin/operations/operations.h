@@ -105,8 +105,6 @@ class Operations {
   absl::Status GiveUpShard(const ClusterView& view, const slots::ShardInfo& shard);
   // The view once no primary is suspected or restarting, or after kDoubtTimeout.
   absl::StatusOr<ClusterView> SettledView();
-  // Asks the serving primaries for slots without an owner of which they hold keys.
-  absl::Status FindHeldSlots(const slots::SlotMap& map, RebalanceScope* scope);
   // Asks the serving primaries for the sizes of their data.
   absl::StatusOr<ClusterLoad> MeasureLoad(const ClusterView& view);
   // The replicas of a primary that goes become replicas of the others.
