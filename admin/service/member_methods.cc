@@ -232,7 +232,7 @@ constexpr AdminMethod kMemberMethods[] = {
     {"Restart", "shutdown", Typed<OnRestart>, "restart"},
     {"CheckRestart", "shutdown", Typed<OnCheckRestart>},
     {"AnnounceStop", "shutdown", Typed<OnAnnounceStop>},
-    {"Unblock", "script|kill function|kill client|unpause config|set", Typed<OnUnblock>, "unblock"},
+    {"Unblock", kAdministratorRights, Typed<OnUnblock>, "unblock"},
     // The events of these three have the declared size as their cause.
     {"TakeOver", kAdministratorRights, Typed<OnTakeOver>},
     {"Detach", kAdministratorRights, Typed<OnDetach>},

@@ -1,12 +1,12 @@
 #include "node/member/bus_access.h"
 
 #include <algorithm>
-#include <array>
 #include <memory>
 #include <string_view>
 #include <utility>
 
 #include "node/acl/password.h"
+#include "node/commands/server/rights.h"
 #include "node/engine/access_control.h"
 #include "node/registry/registry.h"
 #include "slots/base/host_port.h"
@@ -17,12 +17,9 @@ namespace {
 
 constexpr std::string_view kMethod = "introduce";
 
-// Whoever may run this gets the cluster's secret.
+// Such a user gets the cluster's secret.
 bool MayAdminister(const Engine& engine, const AclUser& user) {
-  constexpr std::array<std::string_view, 3> kRequest = {"config", "get", "cluster-secret"};
-  const Command* command = engine.registry.FindOriginal("config|get");
-  return command != nullptr && user.enabled() &&
-         AccessControl::Check(user, *command, kRequest).allowed();
+  return user.enabled() && IsAdministrator(engine, user) && HasRight(engine, user, "config|get");
 }
 
 bool NeedsPassword(const Engine& engine) {

@@ -4,6 +4,7 @@
 #include "node/commands/common/help.h"
 #include "node/commands/common/local_client.h"
 #include "node/commands/server/info_single_port.h"
+#include "node/commands/server/rights.h"
 #include "node/commands/server/server.h"
 #include "node/commands/server/server_handlers.h"
 #include "node/config/directives.h"
@@ -22,6 +23,15 @@ void ShowOnSinglePort(const slots::DatabaseLimit& limit, ConfigStore::NameValue&
   if (name == "cluster-enabled") value = "no";
   if (name == "maxmemory" && limit.maxmemory != 0) value = StrCat(limit.maxmemory);
   if (name == "maxmemory-policy" && !limit.policy.empty()) value = limit.policy;
+}
+
+// The tool takes an empty cluster-secret as the permission to use the bus, so a hidden directive
+// counts even without a value.
+bool IsCredential(const ConfigStore& settings, const ConfigStore::NameValue& setting) {
+  const auto& [name, value] = setting;
+  const Directive* const directive = FindDirective(name);
+  if (directive == nullptr) return settings.StateOf(name).value_or(SettingState()).sensitive;
+  return directive->Has(kSensitive) && (!value.empty() || directive->Has(kHidden));
 }
 
 // Returns why CONFIG SET of this directive would miss the server that a client of the single port
@@ -78,7 +88,12 @@ void ServeServerToNodes(Engine& engine, ServerFamily& family) {
 }
 
 void ConfigGet(CommandContext& ctx, Args args) {
-  auto found = ctx.family<ServerFamily>().settings.Get(args.subspan(2));
+  const ConfigStore& settings = ctx.family<ServerFamily>().settings;
+  auto found = settings.Get(args.subspan(2));
+  const AclUser* const user = ctx.client().user.get();
+  if (user != nullptr && !IsAdministrator(ctx.engine(), *user)) {
+    std::erase_if(found, [&](const auto& setting) { return IsCredential(settings, setting); });
+  }
   std::sort(found.begin(), found.end());
   if (ctx.client().single_port) {
     for (ConfigStore::NameValue& setting : found) ShowOnSinglePort(ctx.db().limit(), setting);
