@@ -5,6 +5,7 @@ cc_folder(
     name = "http",
     optimise = COLD,
     deps = [
+        "//node/tls",
         "//slots",
         "@absl",
         "@boost",

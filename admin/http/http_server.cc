@@ -4,13 +4,14 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/beast/core.hpp>
-#include <boost/beast/http.hpp>
+#include <boost/asio/write.hpp>
+#include <boost/beast/core/tcp_stream.hpp>
 #include <cerrno>
 #include <chrono>
 #include <map>
@@ -19,6 +20,7 @@
 #include <thread>
 #include <utility>
 
+#include "admin/http/http_framing.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -26,17 +28,11 @@ namespace {
 
 namespace asio = boost::asio;
 namespace beast = boost::beast;
-namespace http = boost::beast::http;
 using asio::ip::tcp;
 using boost::system::error_code;
 
 constexpr auto kAcceptRetry = std::chrono::milliseconds(200);  // When files run out.
 constexpr size_t kSpareDescriptors = 4;
-// A page loads only this server's files, and its scripts cannot turn a text into markup.
-constexpr char kContentPolicy[] =
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
-    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
-    "require-trusted-types-for 'script'; trusted-types 'none'";
 
 // What the server shows. The server and its sessions share it.
 struct Pages {
@@ -105,6 +101,7 @@ class Session : public std::enable_shared_from_this<Session> {
  public:
   Session(tcp::socket socket, std::shared_ptr<const Pages> pages, Sessions* sessions)
       : stream_(std::move(socket)),
+        framing_(pages->owner.tls),
         wait_(pages->io),
         pages_(std::move(pages)),
         sessions_(sessions) {}
@@ -115,13 +112,8 @@ class Session : public std::enable_shared_from_this<Session> {
 
   void Read() {
     sessions_->Touch(this, /*idle=*/true);
-    parser_.emplace();
-    parser_->header_limit(kHttpHeaderBytesMax);
-    parser_->body_limit(0);
     stream_.expires_after(absl::ToChronoMilliseconds(kHttpTimeout));
-    http::async_read(
-        stream_, buffer_, *parser_,
-        [self = shared_from_this()](error_code error, size_t) { self->OnRead(error); });
+    Advance();
   }
   // The server has dropped this session, which must call no route any more.
   void Abandon() {
@@ -131,43 +123,46 @@ class Session : public std::enable_shared_from_this<Session> {
   }
 
  private:
-  void OnRead(error_code error) {
-    if (sessions_ == nullptr || error == http::error::end_of_stream ||
-        error == beast::error::timeout) {
-      return Finish();
-    }
-    if (error == http::error::body_limit)
-      return Reply({.status = 413, .body = "no request body, please\n"}, false);
-    if (error == http::error::header_limit)
-      return Reply({.status = 431, .body = "request header too long\n"}, false);
-    if (error.category() == http::make_error_code(http::error::end_of_stream).category()) {
-      return Reply({.status = 400, .body = "malformed request\n"}, false);
-    }
-    if (error) return Finish();
-    sessions_->Touch(this, /*idle=*/false);
-    const bool keep = parser_->get().keep_alive() && ++requests_ < kHttpRequestsMax;
-    Answer(keep);
+  // Reads until a request is complete. Meanwhile it sends a handshake's messages and refusals.
+  void Advance() {
+    if (const std::optional<HttpRequest> request = framing_.Next()) return Answer(*request);
+    Flush(&Session::Receive);
   }
 
-  void Answer(bool keep) {
-    const http::verb method = parser_->get().method();
-    if (method != http::verb::get && method != http::verb::head) {
-      return Reply({.status = 405, .body = "GET and HEAD only\n"}, keep);
-    }
-    const std::string target(parser_->get().target());
-    const size_t mark = target.find('?');
-    const HttpRequest request{target.substr(0, mark),
-                              mark == std::string::npos ? "" : target.substr(mark + 1),
-                              std::string(parser_->get()[http::field::authorization])};
-    if (pages_->owner.post == nullptr) return Reply(pages_->Show(request), keep);
-    const auto direct = pages_->owner.direct.find(request.path);
-    if (direct != pages_->owner.direct.end()) return Reply(direct->second(request), keep);
-    AskOwner(request, keep);
+  void Receive() {
+    stream_.async_read_some(asio::buffer(received_),
+                            [self = shared_from_this()](error_code error, size_t size) {
+                              if (error || self->sessions_ == nullptr) return self->Finish();
+                              self->framing_.Receive({self->received_.data(), size});
+                              self->Advance();
+                            });
+  }
+
+  void Flush(void (Session::*then)()) {
+    sending_ = framing_.TakeOutput();
+    const auto sent = [self = shared_from_this(), then](error_code error, size_t) {
+      std::string().swap(self->sending_);
+      if (error || self->framing_.has_ended() || self->sessions_ == nullptr) return self->Finish();
+      (*self.*then)();
+    };
+    sending_.empty() ? sent({}, 0) : asio::async_write(stream_, asio::buffer(sending_), sent);
+  }
+
+  void Answer(const HttpRequest& request) {
+    sessions_->Touch(this, /*idle=*/false);
+    const HttpOwner& owner = pages_->owner;
+    if (owner.post == nullptr) return Reply(pages_->Show(request));
+    const auto direct = owner.direct.find(request.path);
+    if (direct != owner.direct.end()) return Reply(direct->second(request));
+    if (owner.tls != nullptr && !framing_.is_encrypted() && !owner.late.contains(request.path))
+      return Reply({.status = 400, .body = "This port speaks TLS. Use https://.\n"},
+                   /*keep=*/false);
+    AskOwner(request);
   }
 
   // Only `wait_` keeps the session alive meanwhile, because the owner's task may outlive the
   // server.
-  void AskOwner(const HttpRequest& request, bool keep) {
+  void AskOwner(const HttpRequest& request) {
     const HttpOwner& owner = pages_->owner;
     const auto found = owner.late.find(request.path);
     const auto* const late = found == owner.late.end() ? nullptr : &found->second;
@@ -179,48 +174,20 @@ class Session : public std::enable_shared_from_this<Session> {
       if (late == nullptr || self->sessions_ == nullptr) return self->Finish();
       self->Reply((*late)(request), /*keep=*/false);
     });
-    pages_->owner.post(
-        [weak_pages = std::weak_ptr(pages_), session = weak_from_this(), request, keep] {
-          const std::shared_ptr<const Pages> pages = weak_pages.lock();
-          if (pages == nullptr) return;
-          asio::post(pages->io, [session, keep, answer = pages->Show(request)]() mutable {
-            const std::shared_ptr<Session> self = session.lock();
-            if (self != nullptr && self->wait_.cancel() > 0) self->Reply(std::move(answer), keep);
-          });
-        });
+    pages_->owner.post([weak_pages = std::weak_ptr(pages_), session = weak_from_this(), request] {
+      const std::shared_ptr<const Pages> pages = weak_pages.lock();
+      if (pages == nullptr) return;
+      asio::post(pages->io, [session, answer = pages->Show(request)]() mutable {
+        const std::shared_ptr<Session> self = session.lock();
+        if (self != nullptr && self->wait_.cancel() > 0) self->Reply(std::move(answer));
+      });
+    });
   }
 
-  void Reply(HttpResponse answer, bool keep) {
-    if (answer.make_body != nullptr) answer.body = answer.make_body();
-    response_ = {};
-    response_.result(static_cast<unsigned>(answer.status));
-    response_.set(http::field::content_type, answer.content_type);
-    response_.set(http::field::server, "slotmesh");
-    response_.set(http::field::cache_control, "no-store");
-    response_.set("X-Content-Type-Options", "nosniff");
-    response_.set("Content-Security-Policy", kContentPolicy);
-    response_.set("Referrer-Policy", "no-referrer");
-    if (answer.status == 405) response_.set(http::field::allow, "GET, HEAD");
-    if (answer.status == 401) {
-      response_.set(http::field::www_authenticate, "Basic realm=\"slotmesh\", charset=\"UTF-8\"");
-    }
-    response_.keep_alive(keep);
-    const bool head = parser_->get().method() == http::verb::head;
-    const size_t size = answer.body.size();
-    if (!head) response_.body() = std::move(answer.body);
-    response_.content_length(size);
-    serializer_.emplace(response_);
-    serializer_->split(head);
+  void Reply(HttpResponse answer, bool keep = true) {
+    framing_.Respond(std::move(answer), keep);
     stream_.expires_after(absl::ToChronoMilliseconds(kHttpTimeout));
-    const auto written = [self = shared_from_this(), keep](error_code error, size_t) {
-      if (error || !keep || self->sessions_ == nullptr) return self->Finish();
-      self->Read();
-    };
-    if (head) {
-      http::async_write_header(stream_, *serializer_, written);
-    } else {
-      http::async_write(stream_, *serializer_, written);
-    }
+    Flush(&Session::Read);
   }
 
   void Finish() {
@@ -230,14 +197,12 @@ class Session : public std::enable_shared_from_this<Session> {
   }
 
   beast::tcp_stream stream_;
-  beast::flat_buffer buffer_{2 * kHttpHeaderBytesMax};
-  std::optional<http::request_parser<http::empty_body>> parser_;
-  http::response<http::string_body> response_;
-  std::optional<http::response_serializer<http::string_body>> serializer_;
+  HttpFraming framing_;
+  std::array<char, 2 * kHttpHeaderBytesMax> received_{};
+  std::string sending_;
   asio::steady_timer wait_;  // For the owner's answer.
   const std::shared_ptr<const Pages> pages_;
   Sessions* sessions_;  // Null after Abandon().
-  int requests_ = 0;
 };
 
 Sessions::~Sessions() {

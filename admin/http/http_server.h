@@ -27,6 +27,11 @@ namespace boost::asio {
 class io_context;
 }
 
+namespace slotmesh::node {
+class Tls;
+class TlsSession;
+}  // namespace slotmesh::node
+
 namespace slotmesh::admin {
 
 inline constexpr size_t kHttpConnectionsMax = 64;
@@ -79,6 +84,8 @@ struct HttpOwner {
   // `patience`.
   HttpRoutes late = {};
   absl::Duration patience = absl::Seconds(2);
+  // If set, all routes except those of `direct` and `late` need TLS. It outlives the server.
+  const node::Tls* tls = nullptr;
 };
 
 // As StartHttpServer, but the sockets are served by a new thread. `routes` and `guard` run on the

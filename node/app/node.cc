@@ -219,6 +219,7 @@ absl::Status Node::Parts::StartHttp() {
   for (const char* const probe : {"/healthz", "/readyz"})
     owner.late[probe] = [](const admin::HttpRequest&) { return BusyProbe(); };
   owner.direct["/livez"] = [this](const admin::HttpRequest&) { return LivenessProbe(pulse); };
+  if (config().tls_http) owner.tls = &tls;
   const auto guard = [this](std::string_view path, std::string_view authorization) {
     return RefuseHttp(engine, path, authorization);
   };

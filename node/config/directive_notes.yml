@@ -98,6 +98,9 @@ cluster-voters:
   meaning: >-
     The number of the ledger's voters. An even number counts as the odd one below it, and `0` follows
     the number of primaries. Set it on all members.
+tls-http:
+  meaning: >-
+    With `yes`, the HTTP port speaks TLS with `tls-cert-file`. Only the probes also answer without.
 http-auth:
   meaning: >-
     With `yes`, the console and `/metrics` require basic authentication as a user who has a

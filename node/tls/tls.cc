@@ -102,7 +102,8 @@ absl::Status SetTrusted(SSL_CTX* context, const Config& config) {
   const char* file = given(config.tls_ca_cert_file);
   const char* directory = given(config.tls_ca_cert_dir);
   if (file == nullptr && directory == nullptr) {
-    if (config.tls_auth_clients == TlsAuthClients::kNo && !config.tls_cluster &&
+    const bool only_http = config.tls_http && config.tls_port == 0 && config.single_tls_port == 0;
+    if ((config.tls_auth_clients == TlsAuthClients::kNo || only_http) && !config.tls_cluster &&
         !config.tls_replication) {
       return absl::OkStatus();
     }
@@ -247,7 +248,7 @@ absl::Status Tls::MakeContext(const Config& config, const Identity& identity, Co
 
 absl::Status Tls::Apply(const Config& config) {
   if (config.tls_port == 0 && config.single_tls_port == 0 && !config.tls_replication &&
-      !config.tls_cluster) {
+      !config.tls_cluster && !config.tls_http) {
     accepts_ = nullptr;
     connects_ = nullptr;
     certificates_ = {};
@@ -262,6 +263,8 @@ absl::Status Tls::Apply(const Config& config) {
   Context connects;
   const bool own = !config.tls_client_cert_file.empty();
   if (status.ok()) status = MakeContext(config, own ? ClientIdentity(config) : server, &connects);
+  Context accepts_http;
+  if (status.ok() && config.tls_http) status = MakeContext(config, server, &accepts_http);
   if (!status.ok()) return status;
   SetSessions(accepts.get(), config);
   SSL_CTX_set_verify(accepts.get(), VerificationOf(config.tls_auth_clients), nullptr);
@@ -271,6 +274,8 @@ absl::Status Tls::Apply(const Config& config) {
                    .authority = FirstAuthorityToExpire(accepts.get())};
   accepts_ = std::move(accepts);
   connects_ = std::move(connects);
+  const std::lock_guard<std::mutex> lock(http_mutex_);
+  accepts_http_ = std::move(accepts_http);
   return absl::OkStatus();
 }
 
@@ -288,6 +293,12 @@ absl::Status Tls::ApplyToClient(const Config& config) {
 std::unique_ptr<TlsSession> Tls::Accept() const {
   if (accepts_ == nullptr) return nullptr;
   return std::unique_ptr<TlsSession>(new TlsSession(accepts_.get(), /*accepts=*/true));
+}
+
+std::unique_ptr<TlsSession> Tls::AcceptHttp() const {
+  const std::lock_guard<std::mutex> lock(http_mutex_);
+  if (accepts_http_ == nullptr) return nullptr;
+  return std::unique_ptr<TlsSession>(new TlsSession(accepts_http_.get(), /*accepts=*/true));
 }
 
 std::unique_ptr<TlsSession> Tls::Connect(const std::string& host) const {

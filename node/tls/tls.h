@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -87,6 +88,8 @@ class Tls {
   std::unique_ptr<TlsSession> Accept() const;
   // The server's certificate must name `host`, unless that is empty.
   std::unique_ptr<TlsSession> Connect(const std::string& host = "") const;
+  // For the HTTP port, which asks for no client certificate. Null without tls-http. Any thread.
+  std::unique_ptr<TlsSession> AcceptHttp() const;
   // As of the last successful Apply(). The reference stays valid as long as this object.
   const Certificates& certificates() const { return certificates_; }
 
@@ -103,6 +106,9 @@ class Tls {
 
   Context accepts_;
   Context connects_;
+  // Its own ticket keys keep a session without a client certificate from resuming on a client port.
+  Context accepts_http_;
+  mutable std::mutex http_mutex_;  // Guards `accepts_http_`.
   Certificates certificates_;
 };
 
