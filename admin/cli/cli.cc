@@ -43,6 +43,8 @@ int RunCli(const std::vector<std::string>& arguments, const CliEnvironment& envi
   if (command.offline) return command.action(cli);
   // In every subcommand, --follow prints until the user ends it.
   if (parsed.given.contains("--follow")) environment.quit_on_key();
+  for (size_t i = 1; i < parsed.path.size(); ++i)
+    global.connect.subcommand += (i > 1 ? " " : "") + parsed.path[i]->name;
   global.connect.node_given = parsed.given.contains("--node");
   global.connect.timeout_seconds = absl::ToDoubleSeconds(global.timeout);
   const absl::Status completed =

@@ -39,7 +39,7 @@ std::string HeaderOf(const HttpResponse& answer, bool keep) {
   return text.str();
 }
 
-HttpResponse RefusalOf(const boost::system::error_code& error) {
+HttpResponse ResponseToBadRequest(const boost::system::error_code& error) {
   if (error == http::error::header_limit)
     return {.status = 431, .body = "request header too long\n"};
   if (error && error != http::error::body_limit)
@@ -78,7 +78,7 @@ std::optional<HttpRequest> HttpFraming::Next() {
     const auto& request = parser.get();
     head_ = request.method() == http::verb::head;
     if (error || !parser.is_done()) {
-      Respond(RefusalOf(error), /*keep=*/false);
+      Respond(ResponseToBadRequest(error), /*keep=*/false);
       break;
     }
     input_.erase(0, size);

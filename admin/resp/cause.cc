@@ -32,6 +32,7 @@ constexpr std::pair<std::string_view, Cause> kReplyStarts[] = {
     {"OOM ", Cause::kOutOfMemory},
     {"READONLY ", Cause::kReadOnly},
     {"TRYAGAIN ", Cause::kTryAgain},
+    {"UNBLOCKED ", Cause::kUnblocked},
     {"WRONGPASS", Cause::kWrongPassword},
     {"WRONGTYPE ", Cause::kWrongType},
     {node::errors::kBadDataFormat, Cause::kBadPayload},

@@ -46,6 +46,7 @@ enum class Cause : uint8_t {
   kPrimaryDown,
   kReadOnly,
   kTryAgain,
+  kUnblocked,
   kUnknownCommand,
   kUnknownSubcommand,
   kWrongPassword,

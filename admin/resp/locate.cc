@@ -61,10 +61,7 @@ absl::Status SinglePortError(const HostPort& node, RespClient& client) {
 }
 
 // The port on which the bus listens. Absent if the node announces that port, or does not say.
-std::optional<uint16_t> UnannouncedBusPort(RespClient& client) {
-  std::map<std::string, std::string> config =
-      AskConfig(client, {"CONFIG", "GET", "cluster-announce-bus-port", "cluster-port", "port",
-                         "tls-port", "tls-cluster"});
+std::optional<uint16_t> UnannouncedBusPort(std::map<std::string, std::string>& config) {
   uint16_t port = 0;
   if (!ParsePort(config["cluster-announce-bus-port"], &port)) return std::nullopt;
   if (ParsePort(config["cluster-port"], &port)) return port;
@@ -187,7 +184,13 @@ absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& 
   const auto nodes = AskClusterNodes(node, *client);
   if (!nodes.ok()) return nodes.status();
   NodeLocation location{.id = nodes->front().id, .bus_port = nodes->front().bus_port};
-  const std::optional<uint16_t> listening = UnannouncedBusPort(*client);
+  const auto user = client->Ask({"SERVERADMIN", "WHOAMI"});
+  if (user.ok() && !user->is_error()) location.user = user->text;
+  std::map<std::string, std::string> config =
+      AskConfig(*client, {"CONFIG", "GET", "cluster-announce-bus-port", "cluster-port", "port",
+                          "tls-port", "tls-cluster"});
+  location.bus_has_tls = config["tls-cluster"] == "yes";
+  const std::optional<uint16_t> listening = UnannouncedBusPort(config);
   const bool direct = listening.has_value() && IsUntranslated(node, *client);
   location.own_bus_port = direct ? *listening : location.bus_port;
   if (!want_secret) return location;

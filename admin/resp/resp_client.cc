@@ -199,11 +199,15 @@ absl::StatusOr<std::optional<node::ReplyValue>> RespClient::Listen(absl::Duratio
   }
 }
 
-absl::StatusOr<node::ReplyValue> RespClient::Ask(const std::vector<std::string>& words) {
+absl::Status RespClient::SendCommand(const std::vector<std::string>& words) {
   std::string request;
   node::AppendWordCount(request, words.size());
   for (const std::string& word : words) node::AppendWord(request, word);
-  if (const absl::Status sent = Send(request); !sent.ok()) return sent;
+  return Send(request);
+}
+
+absl::StatusOr<node::ReplyValue> RespClient::Ask(const std::vector<std::string>& words) {
+  if (const absl::Status sent = SendCommand(words); !sent.ok()) return sent;
   return Next();
 }
 

@@ -35,6 +35,7 @@ class RespClient {
   absl::StatusOr<node::ReplyValue> Ask(const std::vector<std::string>& words);
   // The same for many at once: sends whole requests, whose replies Next gives in turn.
   absl::Status Send(std::string_view requests);
+  absl::Status SendCommand(const std::vector<std::string>& words);
   absl::StatusOr<node::ReplyValue> Next();
   // What the node says unasked, if it does within `wait`.
   absl::StatusOr<std::optional<node::ReplyValue>> Listen(absl::Duration wait);

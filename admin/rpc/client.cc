@@ -11,11 +11,13 @@
 
 #include <utility>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "admin/rpc/methods.h"
 #include "gossip/bus/grpc_call.h"
 #include "gossip/bus/grpc_credentials.h"
 #include "gossip/bus/grpc_loop.h"
+#include "gossip/bus/refusal.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
@@ -27,14 +29,22 @@ using grpc::internal::BlockingUnaryCall;
 using grpc::internal::ClientReaderFactory;
 using grpc::internal::RpcMethod;
 
+// gRPC has only texts for this. A refusal of TLS 1.3 arrives as the end of the connection.
+bool IsRefusedHandshake(const absl::Status& error) {
+  const auto says = [&](const char* text) { return absl::StrContains(error.message(), text); };
+  return says("failed to connect") &&
+         (bus::IsCredentialRefusal(error) || says("reset by peer") || says("Broken pipe"));
+}
+
 class AdminClientImpl final : public AdminClient {
  public:
   AdminClientImpl(std::string address, std::shared_ptr<grpc::Channel> channel,
-                  bus::Authenticator* auth, absl::Duration timeout)
+                  bus::Authenticator* auth, absl::Duration timeout, CallerLabel label)
       : address_(std::move(address)),
         channel_(std::move(channel)),
         auth_(*auth),
-        timeout_(timeout) {}
+        timeout_(timeout),
+        label_(std::move(label)) {}
 
  private:
   absl::Status CallInto(const Message& request, Message* reply) override {
@@ -61,10 +71,13 @@ class AdminClientImpl final : public AdminClient {
   }
 
   std::string Prove(const std::string& path, grpc::ClientContext* context) {
+    context->AddMetadata(kUserMetadata, label_.user);
+    context->AddMetadata(kSubcommandMetadata, label_.subcommand);
     // The command line is not a node, so its id is zero.
     return bus::AddCaller(auth_, path.c_str(), bus::Sender(), bus::Channel::kControl, context);
   }
-  absl::Status CheckAnswer(const std::string& proof, const grpc::ClientContext& context) const {
+  absl::Status CheckAnswer(const std::string& proof, const grpc::ClientContext& context) {
+    has_answered_ = true;
     return bus::CheckAnswerer(auth_, bus::Sender(), proof, context).status();
   }
 
@@ -79,6 +92,12 @@ class AdminClientImpl final : public AdminClient {
     const bool silent = (absl::IsUnavailable(error) && !connected) ||
                         (absl::IsDeadlineExceeded(error) && error.message() == "Deadline Exceeded");
     if (!silent) return error;
+    if (!has_answered_ && auth_.options().tls() && IsRefusedHandshake(error)) {
+      return absl::UnauthenticatedError(absl::StrCat(
+          "the bus at ", address_,
+          " ended the TLS handshake: the caller's certificate must be from the cluster's CA, "
+          "valid for clients and not expired, and the caller must trust that CA"));
+    }
     return {error.code(),
             absl::StrCat("the bus at ", address_, " does not answer (", error.message(), ")")};
   }
@@ -124,6 +143,8 @@ class AdminClientImpl final : public AdminClient {
   const std::shared_ptr<grpc::Channel> channel_;
   bus::Authenticator& auth_;
   const absl::Duration timeout_;
+  const CallerLabel label_;
+  bool has_answered_ = false;
 };
 
 }  // namespace
@@ -141,7 +162,8 @@ absl::Status AdminClient::Change(const Message& request, const OnProgress& on_pr
 
 absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& bus_address,
                                                              bus::Authenticator* auth,
-                                                             absl::Duration timeout) {
+                                                             absl::Duration timeout,
+                                                             CallerLabel label) {
   const auto credentials = bus::MakeChannelCredentials(auth->certificates().get());
   grpc::ChannelArguments arguments;
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
@@ -150,7 +172,8 @@ absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& 
   constexpr int kReplyBytesMax = 64 << 20;  // A list of all users exceeds gRPC's default.
   arguments.SetMaxReceiveMessageSize(kReplyBytesMax);
   auto channel = grpc::CreateCustomChannel(bus_address, credentials, arguments);
-  return std::make_unique<AdminClientImpl>(bus_address, std::move(channel), auth, timeout);
+  return std::make_unique<AdminClientImpl>(bus_address, std::move(channel), auth, timeout,
+                                           std::move(label));
 }
 
 }  // namespace slotmesh::admin

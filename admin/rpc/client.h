@@ -1,4 +1,4 @@
-// The Admin service's client: one connection to one member's bus.
+// The Admin service's client: one connection to one member.
 //
 // The type of the request selects the RPC of admin.proto, so a new RPC needs no code here. A CHECK
 // fails if no RPC takes that request, or if the caller expects another reply than the RPC returns.
@@ -57,11 +57,19 @@ class AdminClient {
                                   absl::FunctionRef<bool()> on_reply) = 0;
 };
 
-// Does not connect yet. `timeout` bounds single answers. A stream lasts while the member answers
-// keepalives. INVALID_ARGUMENT for certificates that cannot be used. `auth` outlives the client.
+// What the tool states about itself, for the events of its changes. A member states nothing.
+struct CallerLabel {
+  std::string user;
+  std::string subcommand;
+};
+
+// A client on the bus. Does not connect yet. `timeout` bounds single answers. A stream lasts while
+// the member answers keepalives. INVALID_ARGUMENT for certificates that cannot be used. `auth`
+// outlives the client.
 absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& bus_address,
                                                              bus::Authenticator* auth,
-                                                             absl::Duration timeout);
+                                                             absl::Duration timeout,
+                                                             CallerLabel label = {});
 
 }  // namespace slotmesh::admin
 

@@ -55,16 +55,18 @@ std::vector<HostPort> FindNeighbours(const HostPort& node, bool replies,
   return neighbours;
 }
 
-// Sets the bus and the secret of *route. False if `neighbour` does not know the node.
+// Sets the bus and the secret of *route. False if `neighbour` does not know the node, or withholds
+// the secret.
 bool AskForRoute(const HostPort& neighbour, const HostPort& node, const CliEnvironment& environment,
                  ConnectOptions* route) {
   const auto session = ConnectTo(neighbour, *route, environment);
   const auto status = session.ok() ? session->client->Status() : session.status();
-  if (!status.ok()) return false;
+  if (!status.ok() || session->auth == nullptr) return false;
   const auto member = FindMember(*status, ToText(node), environment.resolve);
   if (!member.ok()) return false;
   route->bus = ToText({node.host, static_cast<uint16_t>((*member)->bus_port())});
   route->secret = session->auth->secret();
+  route->bus_user = session->user;
   return true;
 }
 
@@ -130,6 +132,15 @@ absl::StatusOr<Session> ConnectEvenIfBlocked(const std::string& name, bool any_m
   if (route.ok()) {
     route->timeout_seconds = options.timeout_seconds;
     return ConnectTo(*node, *route, environment);
+  }
+  // Without the secret, only another member can tell about this one.
+  if (name.empty() && any_member) {
+    for (const HostPort& neighbour : FindNeighbours(*node, refuses, brief, *open, environment)) {
+      absl::StatusOr<Session> other = ConnectTo(neighbour, options, environment);
+      if (!other.ok() || other->auth != nullptr) continue;
+      const auto status = other->client->Status();
+      if (status.ok() && FindMember(*status, ToText(*node), environment.resolve).ok()) return other;
+    }
   }
   if (refuses) return WithAdvice(obstacle, kFallbackAdvice);
   absl::StatusOr<Session> session = connect_directly();  // The node may only be slow.

@@ -91,9 +91,11 @@ absl::StatusOr<AdminClient*> ClusterClient::AdminAt(const wire::Node& member,
                                                     const absl::StatusOr<HostPort>& port,
                                                     const std::string& bus,
                                                     absl::Duration timeout) const {
-  std::unique_ptr<AdminClient>& admin = ConnectionsOf(member).admins[{bus, timeout}];
+  std::unique_ptr<AdminClient>& admin =
+      ConnectionsOf(member)
+          .admins[{session_.auth ? bus : ToText(port.value_or(HostPort())), timeout}];
   if (admin == nullptr) {
-    ASSIGN_OR_RETURN(admin, MakeAdminClient(bus, session_.auth.get(), timeout));
+    ASSIGN_OR_RETURN(admin, OpenAdmin(session_, {port, bus}, timeout, options_, environment_));
   }
   return admin.get();
 }
@@ -102,7 +104,10 @@ absl::StatusOr<AdminClient*> ClusterClient::AdminOf(const wire::Node& member,
                                                     absl::Duration timeout) const {
   if (status_.standalone()) return StandaloneError(session_.node);
   const std::string bus = ToText({member.host(), static_cast<uint16_t>(member.bus_port())});
-  if (member.id() == entry_id_ && session_.bus != bus) {
+  const bool is_announced = session_.auth != nullptr
+                                ? session_.bus == bus
+                                : session_.node == AnnouncedAddress(member).value_or(HostPort());
+  if (member.id() == entry_id_ && !is_announced) {
     // Behind a load balancer, each new connection may reach another member.
     ASSIGN_OR_RETURN(AdminClient* const admin,
                      AdminAt(member, session_.node, session_.bus, timeout));

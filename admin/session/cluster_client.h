@@ -109,7 +109,7 @@ class ClusterClient {
  private:
   struct Connections {
     std::map<std::pair<std::string, absl::Duration>, std::unique_ptr<AdminClient>>
-        admins;  // By bus.
+        admins;  // By address and timeout.
     std::optional<RespClient> port;
   };
 

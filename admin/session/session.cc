@@ -9,6 +9,8 @@
 #include "admin/resp/cause.h"
 #include "admin/session/advice.h"
 #include "admin/session/newcomer.h"
+#include "admin/session/user_client.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/text_file.h"
 
 namespace slotmesh::admin {
@@ -32,6 +34,28 @@ absl::StatusOr<NodeLocation> AskLocation(const HostPort& node, const ConnectOpti
   return Locate(node, *open, want_secret);
 }
 
+// A user who speaks TLS must not send changes over a bus in plain text.
+bool CanUseBus(const NodeLocation& node, const ConnectOptions& options) {
+  if (!node.secret.has_value()) return false;
+  return node.bus_has_tls ? !options.tls_certificate_file.empty() : !options.tls;
+}
+
+absl::StatusOr<std::unique_ptr<bus::Authenticator>> BusCredentials(
+    const std::string& secret, const HostPort& node, const ConnectOptions& options,
+    const CliEnvironment& environment) {
+  const auto find_secret = [node, options] {
+    return AskLocation(node, options, /*want_secret=*/true)
+        .value_or(NodeLocation())
+        .secret.value_or("");
+  };
+  return bus::Authenticator::CreateForCaller(
+      {.secret = secret,
+       .certificate_file = options.tls_certificate_file,
+       .key_file = options.tls_key_file,
+       .ca_file = options.tls_ca_file},
+      {.now = environment.now, .random = environment.random, .find_secret = find_secret});
+}
+
 }  // namespace
 
 absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options) {
@@ -52,31 +76,40 @@ absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options) {
       };
 }
 
+absl::StatusOr<std::unique_ptr<AdminClient>> OpenAdmin(const Session& session,
+                                                       const MemberRoute& member,
+                                                       absl::Duration timeout,
+                                                       ConnectOptions options,
+                                                       const CliEnvironment& environment) {
+  if (session.auth != nullptr) {
+    return MakeAdminClient(member.bus, session.auth.get(), timeout,
+                           {session.user, options.subcommand});
+  }
+  RETURN_IF_ERROR(member.port.status());
+  options.timeout_seconds = absl::ToDoubleSeconds(timeout);
+  ASSIGN_OR_RETURN(OpenConnection open, ClientPorts(options));
+  return MakeUserClient(
+      {*member.port, std::move(open), timeout, options.subcommand, environment.now});
+}
+
 absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& options,
                                   const CliEnvironment& environment) {
-  auto secret = FindSecret(options);
-  if (!secret.ok()) return secret.status();
-  std::string bus = options.bus;
-  if (bus.empty()) {
-    const auto location = AskLocation(node, options, secret->empty());
-    if (!location.ok()) return location.status();
-    if (secret->empty()) *secret = location->secret;
-    bus = ToText({node.host, location->own_bus_port});
+  ASSIGN_OR_RETURN(std::string secret, FindSecret(options));
+  Session session{.node = node, .bus = options.bus, .user = options.bus_user};
+  bool on_bus = true;
+  if (session.bus.empty()) {
+    ASSIGN_OR_RETURN(const NodeLocation location, AskLocation(node, options, secret.empty()));
+    session.bus = ToText({node.host, location.own_bus_port});
+    session.user = location.user.value_or(options.login.user);
+    on_bus = !secret.empty() || !location.user.has_value() || CanUseBus(location, options);
+    secret = location.secret.value_or(secret);
   }
-  const auto find_secret = [node, options] {
-    const auto location = AskLocation(node, options, /*want_secret=*/true);
-    return location.ok() ? location->secret : "";
-  };
-  auto auth = bus::Authenticator::CreateForCaller(
-      {.secret = *secret,
-       .certificate_file = options.tls_certificate_file,
-       .key_file = options.tls_key_file,
-       .ca_file = options.tls_ca_file},
-      {.now = environment.now, .random = environment.random, .find_secret = find_secret});
-  if (!auth.ok()) return auth.status();
-  auto client = MakeAdminClient(bus, auth->get(), options.timeout());
-  if (!client.ok()) return client.status();
-  return Session{node, bus, *std::move(auth), *std::move(client)};
+  if (on_bus) {
+    ASSIGN_OR_RETURN(session.auth, BusCredentials(secret, node, options, environment));
+  }
+  ASSIGN_OR_RETURN(session.client, OpenAdmin(session, {node, session.bus}, options.timeout(),
+                                             options, environment));
+  return session;
 }
 
 ConnectOptions ForNewcomer(ConnectOptions options) {

@@ -22,6 +22,7 @@ struct ConnectOptions {
   bool node_given = false;          // `node` is from --node, SLOTMESH_NODE or a profile.
   std::string stored_node;          // From SLOTMESH_NODE or a profile, also if --node is given.
   std::string bus;                  // The member's bus address, if the user gives it.
+  std::string bus_user;  // With `bus`: the user to whom another member has told the secret.
   std::string secret;
   std::string secret_file;
   ClientLogin login;
@@ -33,6 +34,7 @@ struct ConnectOptions {
   // ChooseNode() tests each of several addresses with the subcommand's own request for the layout,
   // so that the choice needs no further right. Null: CLUSTER NODES.
   ReadLayout read_layout = nullptr;
+  std::string subcommand;  // Such as "users set", for the events of its changes.
   double timeout_seconds = 10;
 
   absl::Duration timeout() const { return absl::Seconds(timeout_seconds); }
@@ -40,16 +42,32 @@ struct ConnectOptions {
 
 struct Session {
   HostPort node;
-  std::string bus;  // As the user reaches it.
-  std::unique_ptr<bus::Authenticator> auth;
-  std::unique_ptr<AdminClient> client;  // Uses auth.
+  std::string bus;                           // As the user reaches it.
+  std::string user;                          // Empty if the tool has not logged in.
+  std::unique_ptr<bus::Authenticator> auth;  // Null: the tool uses client ports instead of the bus.
+  std::unique_ptr<AdminClient> client;       // Uses auth.
 };
+
+// The ways to one member.
+struct MemberRoute {
+  absl::StatusOr<HostPort> port;
+  std::string bus;
+};
+
+// Returns a client of that member's Admin service, on the session's transport. `timeout` bounds
+// single replies.
+absl::StatusOr<std::unique_ptr<AdminClient>> OpenAdmin(const Session& session,
+                                                       const MemberRoute& member,
+                                                       absl::Duration timeout,
+                                                       ConnectOptions options,
+                                                       const CliEnvironment& environment);
 
 // Opens client ports with the options' TLS, login and timeout. Thread-safe.
 absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options);
 
 // Connects to the node whose client port is `node`, or to options.bus. Ignores options.node.
-// The secret comes from the options, else their file, else the node itself.
+// The secret comes from the options, else their file, else the node itself. Without the secret, or
+// without TLS files that fit the bus, the session stays on client ports.
 absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& options,
                                   const CliEnvironment& environment);
 

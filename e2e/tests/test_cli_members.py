@@ -47,6 +47,13 @@ class CliTest(E2eTest):
     def json(self, *words, code=0):
         return json.loads(self.cli("-o", "json", *words, code=code).stdout)
 
+    def subcommands(self, *path):
+        """The commands that --help lists, such as "status" and "dev up"."""
+        listed = "".join(re.findall(r"[Cc]ommands:\n((?:.+\n)+)", self.cli(*path, "--help").stdout))
+        names = re.findall(r"^  (\S+)", listed, re.MULTILINE)
+        inner = {leaf for name in names for leaf in self.subcommands(*path, name)}
+        return inner if inner and path != ("modules",) else inner | {" ".join(path)}
+
     def row(self, node, *words):
         rows = self.json("nodes", *words)["nodes"]
         return next(row for row in rows if row["address"] == node.address)
@@ -201,13 +208,6 @@ class OwnClusterTest(CliTest):
 
 @slotmesh_only("its command line")
 class JsonTest(CliTest):
-    def subcommands(self, *path):
-        """The commands that --help lists, such as "status" and "dev up"."""
-        listed = "".join(re.findall(r"[Cc]ommands:\n((?:.+\n)+)", self.cli(*path, "--help").stdout))
-        names = re.findall(r"^  (\S+)", listed, re.MULTILINE)
-        inner = {leaf for name in names for leaf in self.subcommands(*path, name)}
-        return inner if inner and path != ("modules",) else inner | {" ".join(path)}
-
     def succeeds(self, command, *words):
         """Runs the command, whose whole standard output must be one JSON object."""
         result = self.json(*command.split(), *words)

@@ -84,9 +84,11 @@ class ProductionPageTest(E2eTest):
 
         login = base64.b64encode(b"prometheus:PROMETHEUS_PASSWORD").decode()
         request = urllib.request.Request(
-            f"http://{HOSTS[0]}:{self.port + _HTTP_PORT_OFFSET}/metrics",
+            f"https://{HOSTS[0]}:{self.port + _HTTP_PORT_OFFSET}/metrics",
             headers={"Authorization": f"Basic {login}"})
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as metrics:
+        tls = ssl.create_default_context(cafile=self.keys / "ca.crt")
+        handlers = urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls)
+        with urllib.request.build_opener(*handlers).open(request) as metrics:
             self.assertIn(b"\nslotmesh_cluster_ok 1", metrics.read())
 
         run(["redis-cli", "--tls", "--cacert", self.keys / "ca.crt", "-h", HOSTS[0],

@@ -29,6 +29,7 @@
 #include "node/member/bus_access.h"
 #include "node/member/cluster_settings.h"
 #include "node/process/cpu_list.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -81,9 +82,10 @@ absl::Status Node::Parts::AddFamilies() {
   }
   if (config().cluster_enabled) {
     // Node::Check() makes no cluster, and runs no command.
-    const absl::Status status =
-        registry.AddFamily(RelayCommands(), cluster == nullptr ? nullptr : &cluster->relay_host());
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(
+        registry.AddFamily(RelayCommands(), cluster ? &cluster->relay_host() : nullptr));
+    RETURN_IF_ERROR(
+        registry.AddFamily(UserCallCommands(), cluster ? &cluster->user_calls() : nullptr));
   }
   for (const auto& [from, to] : config().rename_command) {
     const absl::Status status = registry.Rename(from, to);

@@ -71,6 +71,7 @@ void Administration::Attach(ControlDriver& driver, ClusterObserver& observer, Me
 void Administration::Stop() {
   service_->Stop();
   env_.executor.Stop();
+  user_calls_.Stop();
   driver_ = nullptr;
 }
 

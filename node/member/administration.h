@@ -17,6 +17,7 @@
 #include "node/member/member_environment.h"
 #include "node/member/rehearsals.h"
 #include "node/member/urgent_admin.h"
+#include "node/member/user_calls.h"
 
 namespace slotmesh::node {
 
@@ -29,11 +30,15 @@ class Administration {
   void Attach(ControlDriver& driver, ClusterObserver& observer, MemberConfig& shared,
               MemberEvents& events);
   // Call several times a second, also while a script is busy.
-  void Tick() { urgent_.Tick(); }
+  void Tick() {
+    urgent_.Tick();
+    user_calls_.Tick();
+  }
   // Ends all calls. Call when the event loop has ended, before the attached parts are destroyed.
   void Stop();
 
   admin::AdminService& service() { return *service_; }
+  UserCalls& user_calls() { return user_calls_; }  // Engine thread only.
   ClusterAdmin& control() { return *control_; }
   EventCauses& causes() { return causes_; }
 
@@ -53,6 +58,7 @@ class Administration {
   ConfigAdmin config_;
   const RehearsedMember rehearsed_;
   const std::unique_ptr<admin::AdminService> service_;
+  UserCalls user_calls_{env_, *service_};
 };
 
 }  // namespace slotmesh::node

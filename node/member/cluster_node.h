@@ -61,6 +61,7 @@ class ClusterNode {
   ClusterFamily& family() { return family_; }
   SharedChanges& shared_changes() { return events_->clients(); }
   RelayHost& relay_host() { return single_->host(); }
+  UserCalls& user_calls() { return admin_->user_calls(); }
   BusFaults& bus_faults() { return *driver_; }
   modules::ClusterView& module_view() { return router_->module_view(); }
   const slots::NodeId& id() const { return state_->self_id(); }

@@ -103,6 +103,7 @@ absl::StatusOr<std::string> HandOver(const PodStopEnvironment& env) {
     if (replica == nullptr || LinkOf(*replica) != LinkState::kUp) continue;
     successor = AddressText(*replica);
     last = env.take_over(*replica);
+    if (absl::IsPermissionDenied(last)) return last;
   }
   return absl::AbortedError(StrCat("no replica took over within ",
                                    absl::FormatDuration(kNodePatience), ": ", last.message()));
