@@ -149,8 +149,9 @@ Subcommand ResetConfigCommand() {
 int DiffConfig(const Invocation& cli) {
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
-  const ConfigDiff diff =
-      CompareConfigs(cluster->CallEach<wire::ConfigReply>(wire::ConfigRequest(), AnyMember));
+  const auto members = cluster->CallEach<wire::ConfigReply>(wire::ConfigRequest(), AnyMember);
+  if (const absl::Status denied = DenialIn(members); !denied.ok()) return cli.Fail(denied);
+  const ConfigDiff diff = CompareConfigs(members);
   cli.environment.out(cli.json ? ConfigDiffJson(diff) : ConfigDiffText(diff));
   return diff.empty() ? kExitOk : kExitFailed;
 }

@@ -174,8 +174,9 @@ Subcommand DeleteLibraryCommand() {
 int DiffLibraries(const Invocation& cli) {
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
-  const LibraryDiff diff =
-      DiffOf(cluster->CallEach<wire::LibrariesReply>(wire::LibrariesRequest()));
+  const auto members = cluster->CallEach<wire::LibrariesReply>(wire::LibrariesRequest());
+  if (const absl::Status denied = DenialIn(members); !denied.ok()) return cli.Fail(denied);
+  const LibraryDiff diff = DiffOf(members);
   cli.environment.out(cli.json ? DiffJson(diff) : DiffText(diff));
   return diff.drift.empty() ? kExitOk : kExitFailed;
 }

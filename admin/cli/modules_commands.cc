@@ -42,6 +42,7 @@ int ListModules(const Invocation& cli) {
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
   const auto members = cluster->CallEach<wire::ModulesReply>(wire::ModulesRequest());
+  if (const absl::Status denied = DenialIn(members); !denied.ok()) return cli.Fail(denied);
   ModuleReport report = ReportOf(members);
   // A member of an older version does not know the request, and its cluster requires nothing.
   const auto config = cluster->entry().Call<wire::ConfigReply>(wire::ConfigRequest());
@@ -70,6 +71,7 @@ int RequireModule(const Invocation& cli, const RequireArguments& args) {
   request.mutable_module()->set_name(args.name);
   request.mutable_module()->set_min_version(static_cast<uint32_t>(args.min_version));
   const auto members = cluster->CallEach<wire::ModulesReply>(wire::ModulesRequest());
+  if (const absl::Status denied = DenialIn(members); !denied.ok()) return cli.Fail(denied);
   const std::vector<std::string> lacking = MembersWithout(request.module(), members);
   const auto holds_data = [](const auto& member) {
     return RoleOf(*member.node) != NodeRole::kArbiter && member.reply.ok();

@@ -36,6 +36,15 @@ struct MemberReply {
   absl::StatusOr<Reply> reply = absl::UnknownError("");
 };
 
+// The first refusal for lack of a right, which must not pass for a silent member. Otherwise OK.
+template <typename Reply>
+absl::Status DenialIn(const std::vector<MemberReply<Reply>>& members) {
+  for (const MemberReply<Reply>& member : members) {
+    if (absl::IsPermissionDenied(member.reply.status())) return member.reply.status();
+  }
+  return absl::OkStatus();
+}
+
 class ClusterClient {
  public:
   using Filter = absl::FunctionRef<bool(const wire::Node&)>;
