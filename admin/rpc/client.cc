@@ -92,7 +92,9 @@ class AdminClientImpl final : public AdminClient {
     const bool silent = (absl::IsUnavailable(error) && !connected) ||
                         (absl::IsDeadlineExceeded(error) && error.message() == "Deadline Exceeded");
     if (!silent) return error;
-    if (!has_answered_ && auth_.options().tls() && IsRefusedHandshake(error)) {
+    // A member takes this for silence, because a node that is stopping can look the same.
+    const bool is_tool = !label_.subcommand.empty();
+    if (is_tool && !has_answered_ && auth_.options().tls() && IsRefusedHandshake(error)) {
       return absl::UnauthenticatedError(absl::StrCat(
           "the bus at ", address_,
           " ended the TLS handshake: the caller's certificate must be from the cluster's CA, "

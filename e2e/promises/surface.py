@@ -264,7 +264,8 @@ def collect(settings: Settings, folder: str, stack, known: set[str]) -> set[str]
         *_commands(alone.call("COMMAND")),
         *_single_port_commands(member, known),
         *_routes(member, paths),
-        *(f"directive {name.decode()}" for name in alone.call("CONFIG", "GET", "*")[::2]),
+        *(f"directive {name.decode()}"
+          for name in alone.call("CONFIG", "GET", "*", "cluster-secret")[::2]),
         *_lua(alone),
         *_module(alone, folder, functions),
         *_options(settings.cli_binary),

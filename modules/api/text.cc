@@ -31,7 +31,7 @@ std::string FormatText(const char* format, va_list args) {
 }
 
 void WriteLog(const Module* module, std::string_view level, const std::string& text) {
-  using Severity = Log::Severity;
+  using Severity = slotmesh::Log::Severity;
   Severity severity = Severity::kVerbose;  // Also of a level that is none.
   if (EqualsIgnoreCase(level, "debug")) severity = Severity::kDebug;
   if (EqualsIgnoreCase(level, "notice")) severity = Severity::kNotice;
