@@ -96,8 +96,9 @@ class ShardRole {
 
   // --- Events. ---
 
-  // Records that the client has run a command with Flag::kAudited.
-  virtual void Audit(const Client& /*client*/, const Command& /*command*/, Args /*args*/) {}
+  // Records that the client has run a command with Flag::kAudited. If the command waits, a second
+  // call with empty `args` follows once its reply is written.
+  virtual void Audit(Client& /*client*/, const Command& /*command*/, Args /*args*/) {}
 
   // --- Health. ---
 

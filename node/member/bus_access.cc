@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "node/acl/password.h"
-#include "node/commands/server/rights.h"
 #include "node/engine/access_control.h"
+#include "node/engine/rights.h"
 #include "node/registry/registry.h"
 #include "slots/base/host_port.h"
 #include "slots/base/strings.h"

@@ -72,7 +72,7 @@ class MemberRole final : public ShardRole {
   bool HandOver(const ReplicaAddress& replica, std::function<void(bool)> done) override;
   bool StagesMoves() const override;
   void DropStaged() override { deps_.staged.Clear(); }
-  void Audit(const Client& client, const Command& command, Args args) override {
+  void Audit(Client& client, const Command& command, Args args) override {
     if (audit_ != nullptr) audit_->OnCommand(client, command, args);
   }
   bool ServesSlots() const override;

@@ -6,9 +6,9 @@
 #include <string>
 #include <utility>
 
-#include "node/commands/server/rights.h"
 #include "node/dispatch/request_checks.h"
 #include "node/engine/access_control.h"
+#include "node/engine/rights.h"
 #include "node/resp/errors.h"
 #include "node/threads/lazy_thread.h"
 #include "slots/base/strings.h"

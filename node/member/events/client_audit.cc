@@ -27,9 +27,8 @@ const Client* FindSender(const Engine& engine, const Client& client) {
 
 }  // namespace
 
-void ClientAudit::OnCommand(const Client& client, const Command& command, Args args) {
-  // Client::reply() has no const form.
-  const bool failed = const_cast<Client&>(client).reply().error_count() > 0;
+void ClientAudit::OnCommand(Client& client, const Command& command, Args args) {
+  const bool failed = client.reply().error_count() > 0;
   if (args.empty()) {
     const auto ended = waiting_.extract(client.id());
     if (!ended.empty() && !failed) report_(ended.mapped().request);

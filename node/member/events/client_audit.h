@@ -31,7 +31,7 @@ class ClientAudit final : public SharedChanges {
 
   // Call after the handler of an audited command, and with empty `args` when its wait has ended.
   // REQUIRES: the errors of the client's reply are not cleared yet.
-  void OnCommand(const Client& client, const Command& command, Args args);
+  void OnCommand(Client& client, const Command& command, Args args);
   // Reports the commands that have waited too long at this monotonic time.
   void Expire(int64_t now_ns);
 

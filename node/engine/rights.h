@@ -1,6 +1,6 @@
 // Decides by a user's rights to commands what else it may do or see. Engine thread only.
-#ifndef SLOTMESH_NODE_COMMANDS_SERVER_RIGHTS_H_
-#define SLOTMESH_NODE_COMMANDS_SERVER_RIGHTS_H_
+#ifndef SLOTMESH_NODE_ENGINE_RIGHTS_H_
+#define SLOTMESH_NODE_ENGINE_RIGHTS_H_
 
 #include <string_view>
 
@@ -18,4 +18,4 @@ bool IsAdministrator(const Engine& engine, const AclUser& user);
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_COMMANDS_SERVER_RIGHTS_H_
+#endif  // SLOTMESH_NODE_ENGINE_RIGHTS_H_

@@ -1,4 +1,4 @@
-#include "node/commands/server/rights.h"
+#include "node/engine/rights.h"
 
 #include <vector>
 
