@@ -44,14 +44,14 @@ class S3SettingsTest(FakeAwsTest):
         self.assertIn("--s3-profile", self.tool("backup", "start", "--to", self.target))
         self.assertEqual(self.values("backup-s3-sse") + self.values("backup-s3-profile"), ["", ""])
 
-    def test_a_standalone_node_drops_the_options_of_a_failed_or_stopped_recording(self) -> None:
+    def test_a_standalone_node_drops_failed_options_and_keeps_those_of_its_file(self) -> None:
         self.adopt(self.standalone({"backup-s3-region": "eu-west-3"}))
         self.backup("start", "--s3-credentials-file", os.path.join(self.home, "none"), code=1)
         self.assertEqual(self.values("backup-s3-credentials-file"), [""])
         self.backup("start", "--s3-sse", "AES256")
         self.assertEqual(self.values("backup-s3-region"), ["eu-west-3"])
-        self.assertIn("clearing backup-s3-sse AES256", self.tool("backup", "stop"))
-        self.assertEqual(self.values("backup-s3-sse"), [""])
+        self.assertIn("keeps backup-s3-sse AES256", self.tool("backup", "stop"))
+        self.assertEqual(self.values("backup-s3-region"), ["eu-west-3"])
 
     def test_the_variables_of_a_proxy_count(self) -> None:
         # Loopback bypasses such a proxy, but bucket.localhost does not. libcurl asks no DNS for it.

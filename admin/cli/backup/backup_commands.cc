@@ -369,7 +369,7 @@ int StopRecording(const Invocation& cli, const BackupArguments& args) {
         AwaitRecorders(cli, recording, kRecorderStopPatience,
                        [](const RecorderInfo& one, absl::Duration) { return one.phase == "off"; });
   }
-  if (status.ok()) status = ClearS3OfStandalone(recording, cli.environment);
+  if (status.ok()) NameKeptS3Directives(recording, cli.environment);
   if (!status.ok()) return cli.Fail(status);
   cli.environment.out(cli.json
                           ? Dump({{"recording", nullptr}})

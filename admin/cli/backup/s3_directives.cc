@@ -73,17 +73,14 @@ absl::Status AddS3Directives(const backup::StoreOptions& options, Recording::Set
   return absl::OkStatus();
 }
 
-absl::Status ClearS3OfStandalone(Recording& recording, const CliEnvironment& environment) {
+void NameKeptS3Directives(Recording& recording, const CliEnvironment& environment) {
   const auto recorders = recording.Ask();
-  if (!recorders.ok() || !recorders->front().standalone) return recorders.status();
-  Recording::Settings cleared;
+  if (!recorders.ok() || !recorders->front().standalone) return;
   for (const auto& [name, value] : recording.AskSettings().value_or(Recording::Settings())) {
     if (!name.starts_with("backup-s3-") || value == "") continue;
-    cleared[name] = "";
-    environment.err(PrintableText(StrCat("slotmesh: clearing ", name, " ", value.value_or(""))) +
-                    "\n");
+    environment.err(StrCat("slotmesh: the node keeps ", name, " ",
+                           PrintableText(value.value_or("")), " for its next recording\n"));
   }
-  return cleared.empty() ? absl::OkStatus() : recording.Change(cleared).status();
 }
 
 }  // namespace slotmesh::admin

@@ -18,9 +18,9 @@ absl::Status AddS3Directives(const backup::StoreOptions& options, Recording::Set
                              bool changes, const CliEnvironment& environment,
                              Recording::Settings* settings);
 
-// A standalone node has no own values to which its next recording could return. This clears its
-// directives `backup-s3-*` instead, and names them. REQUIRES: the recording has ended.
-absl::Status ClearS3OfStandalone(Recording& recording, const CliEnvironment& environment);
+// Names the directives `backup-s3-*` of a standalone node. They stay after a recording, because the
+// tool cannot tell its own options from those of the node's file.
+void NameKeptS3Directives(Recording& recording, const CliEnvironment& environment);
 
 }  // namespace slotmesh::admin
 
