@@ -93,7 +93,6 @@ absl::StatusOr<ConfigReport> ConfigAdmin::Report(bool with_users) {
     for (const auto& [key, problem] : follower.problems()) {
       report.problems.push_back(StrCat(DescribeRecord(key), ": ", problem));
     }
-    env_.config().InspectFiles();
     const std::vector<std::string>& conflicts = env_.config().file_conflicts().descriptions;
     report.problems.insert(report.problems.end(), conflicts.begin(), conflicts.end());
     done(std::move(report));

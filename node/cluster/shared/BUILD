@@ -14,6 +14,7 @@ cc_folder(
         "//node/engine",
         "//node/resp",
         "//node/stats",
+        "//node/threads",
         "//slots",
         "//slots/ledger",
         "@absl",

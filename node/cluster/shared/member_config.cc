@@ -46,7 +46,7 @@ void MemberConfig::Step() {
                                        .has_map = deps_.state.self() != nullptr,
                                        .formed = deps_.engine.single_port->IsInFormedCluster(),
                                        .now_ns = now_ns}));
-  if (now_ns >= inspect_at_ns_ || inspected_ != follower_.applied().digest()) InspectFiles();
+  InspectFiles(now_ns);
   FollowModules();
   while (!proposing_ && !waiting_.empty() && ProposeFirst()) {
   }
@@ -64,11 +64,14 @@ void MemberConfig::OnPasswordNotice() {
 }
 
 // A node without a map may have an old state, which newer files would seem to contradict.
-void MemberConfig::InspectFiles() {
+void MemberConfig::InspectFiles(int64_t now_ns) {
   if (!files_.has_value() || deps_.state.self() == nullptr) return;
-  inspect_at_ns_ = deps_.engine.clock.MonotonicNanos() + kInspectFilesMillis * kNanosPerMilli;
   const SharedConfig& shared = follower_.applied();
-  const bool edited = !shared.empty() && files_->Refresh();
+  const bool edited = files_->Refresh();
+  if (!shared.empty() && now_ns >= inspect_at_ns_) {
+    inspect_at_ns_ = now_ns + kInspectFilesMillis * kNanosPerMilli;
+    files_->BeginRead();
+  }
   if (std::exchange(inspected_, shared.digest()) == shared.digest() && !edited) return;
   const RotatedSecret rotated =
       RotatedSecret::For(deps_.state.picture().config, deps_.engine.config.cluster_secret);

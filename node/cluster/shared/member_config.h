@@ -62,8 +62,7 @@ class MemberConfig : public SharedChanges {
   // Another node has reported SharesPassword() of a cluster that expects this node.
   void OnPasswordNotice();
 
-  // Updates file_conflicts(), and logs new ones. Step() does so every few seconds.
-  void InspectFiles();
+  // It follows an edit of the files within a few seconds.
   const FileConflicts& file_conflicts() const { return conflicts_; }
 
  private:
@@ -73,6 +72,8 @@ class MemberConfig : public SharedChanges {
     int64_t give_up_ns = 0;  // 0 until the change is first in line.
   };
 
+  // Updates file_conflicts(), and logs new ones.
+  void InspectFiles(int64_t now_ns);
   void FollowModules();
   // Returns false if the first waiting change has to wait.
   bool ProposeFirst();

@@ -21,6 +21,13 @@ std::optional<struct stat> StatRegularFile(const std::string& path) {
   return status;
 }
 
+std::optional<std::string> ReadRegularFile(const std::string& path) {
+  const std::optional<struct stat> status = StatRegularFile(path);
+  if (!status.has_value()) return std::nullopt;
+  auto text = ReadSmallFile(path, static_cast<size_t>(status->st_size) / 1024 + 1);
+  return text.ok() ? std::optional(*std::move(text)) : std::nullopt;
+}
+
 }  // namespace
 
 OwnFiles::OwnFiles(const ConfigStore& settings, const AclEnvironment& environment)
@@ -28,26 +35,35 @@ OwnFiles::OwnFiles(const ConfigStore& settings, const AclEnvironment& environmen
       environment_(environment),
       at_start_{settings.config().cluster_secret, settings.OwnValue("requirepass"),
                 settings.config().user},
-      file_at_start_(ReadConfigFile()) {}
+      file_at_start_(ReadConfigFile(settings.file())) {}
 
-std::optional<OwnFiles::Lines> OwnFiles::ReadConfigFile() const {
-  if (!StatRegularFile(settings_.file()).has_value()) return std::nullopt;
+std::optional<OwnFiles::Lines> OwnFiles::ReadConfigFile(const std::string& path) {
+  if (!StatRegularFile(path).has_value()) return std::nullopt;
   ConfigStore store;
-  if (!store.LoadFile(settings_.file()).ok()) return std::nullopt;
+  if (!store.LoadFile(path).ok()) return std::nullopt;
   const Config& config = store.config();
   return Lines{config.cluster_secret, config.requirepass, config.user};
 }
 
+void OwnFiles::BeginRead() {
+  if (worker_.pending() > 0 || read_.has_value()) return;
+  worker_.Post([this, config = settings_.file(), acl = settings_.config().aclfile] {
+    read_ = Contents{ReadConfigFile(config), ReadRegularFile(acl)};
+  });
+}
+
 bool OwnFiles::Refresh() {
-  const bool changed = RefreshLines();
-  if (!settings_.config().aclfile.empty()) return RefreshAclFile() || changed;
+  if (worker_.pending() > 0 || !read_.has_value()) return false;
+  Contents read = *std::exchange(read_, std::nullopt);
+  const bool changed = RefreshLines(std::move(read.lines));
+  if (!settings_.config().aclfile.empty()) return RefreshAclFile(std::move(read.acl)) || changed;
   if (changed) DeclareUsers();
   return changed;
 }
 
 // The command line has set each value that differed from the file's at the start.
-bool OwnFiles::RefreshLines() {
-  if (std::optional<Lines> read = ReadConfigFile()) file_ = std::move(read);
+bool OwnFiles::RefreshLines(std::optional<Lines> read) {
+  if (read.has_value()) file_ = std::move(read);
   Lines now = at_start_;
   if (file_.has_value() && file_at_start_.has_value()) {
     if (now.secret == file_at_start_->secret) now.secret = file_->secret;
@@ -57,16 +73,10 @@ bool OwnFiles::RefreshLines() {
   return std::exchange(lines_, now) != now;
 }
 
-bool OwnFiles::RefreshAclFile() {
-  const std::string& path = settings_.config().aclfile;
-  const std::optional<struct stat> status = StatRegularFile(path);
-  if (!status.has_value()) return false;
-  const std::tuple stamp(status->st_ctim.tv_sec, status->st_ctim.tv_nsec, status->st_size);
-  if (std::exchange(acl_stamp_, stamp) == stamp) return false;
-  const size_t kilobytes = static_cast<size_t>(status->st_size) / 1024 + 1;
-  const absl::StatusOr<std::string> text = ReadSmallFile(path, kilobytes);
-  if (!text.ok()) return false;
-  absl::StatusOr<std::vector<AclUser>> users = ReadUsers(*text, path, environment_);
+bool OwnFiles::RefreshAclFile(std::optional<std::string> text) {
+  if (!text.has_value() || *text == acl_text_) return false;
+  acl_text_ = *std::move(text);
+  auto users = ReadUsers(acl_text_, settings_.config().aclfile, environment_);
   if (!users.ok()) return false;
   users_ = *std::move(users);
   return true;

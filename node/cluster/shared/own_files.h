@@ -1,19 +1,18 @@
 // Reads the secret and the users with which this node would start now.
 //
 // A value of the command line stays as it was. So do the values of a file that has an error, or
-// whose relative paths do not resolve in the node's directory. Engine thread only. Refresh() parses
-// the configuration file each time, and the ACL file only when it has changed.
+// whose relative paths do not resolve in the node's directory. Engine thread only. After the start,
+// a worker reads the files, so that a slow disk delays no client.
 #ifndef SLOTMESH_NODE_CLUSTER_SHARED_OWN_FILES_H_
 #define SLOTMESH_NODE_CLUSTER_SHARED_OWN_FILES_H_
 
-#include <cstdint>
 #include <optional>
 #include <string>
-#include <tuple>
 #include <vector>
 
 #include "node/acl/user.h"
 #include "node/config/config_store.h"
+#include "node/threads/serial_worker.h"
 
 namespace slotmesh::node {
 
@@ -22,7 +21,10 @@ class OwnFiles {
   // Borrows both. REQUIRES: the node has just read its files.
   OwnFiles(const ConfigStore& settings, const AclEnvironment& environment);
 
-  // Returns true if secret() or users() may have changed. Both are empty before the first call.
+  // Starts to read the files, unless the last read is still running or has not been taken up.
+  void BeginRead();
+  // Takes up a finished read. Returns true if secret() or users() may have changed. Both are empty
+  // until then.
   bool Refresh();
   const std::string& secret() const { return lines_.secret; }
   const std::vector<AclUser>& users() const { return users_; }
@@ -35,9 +37,15 @@ class OwnFiles {
     friend bool operator==(const Lines&, const Lines&) = default;
   };
 
-  std::optional<Lines> ReadConfigFile() const;
-  bool RefreshLines();
-  bool RefreshAclFile();
+  // A part is absent if its file cannot be read.
+  struct Contents {
+    std::optional<Lines> lines;
+    std::optional<std::string> acl;
+  };
+
+  static std::optional<Lines> ReadConfigFile(const std::string& path);
+  bool RefreshLines(std::optional<Lines> read);
+  bool RefreshAclFile(std::optional<std::string> text);
   void DeclareUsers();
 
   const ConfigStore& settings_;
@@ -46,8 +54,10 @@ class OwnFiles {
   const std::optional<Lines> file_at_start_;
   std::optional<Lines> file_;  // From the last read that succeeded.
   Lines lines_;
-  std::tuple<int64_t, int64_t, int64_t> acl_stamp_;  // The ACL file's change time and size.
+  std::string acl_text_;
   std::vector<AclUser> users_;
+  std::optional<Contents> read_;  // The worker owns it while it has a task.
+  SerialWorker worker_{std::chrono::seconds(0)};
 };
 
 }  // namespace slotmesh::node
