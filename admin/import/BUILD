@@ -3,6 +3,7 @@ load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 cc_folder(
     name = "import",
     deps = [
+        "//admin/planning",
         "//admin/resp",
         "//admin/view",
         "//admin/writer",

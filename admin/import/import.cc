@@ -16,6 +16,7 @@
 #include "admin/import/library_copy.h"
 #include "admin/import/shard_copies.h"
 #include "admin/import/side_checks.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -24,6 +25,8 @@ constexpr absl::Duration kReportInterval = absl::Milliseconds(100);
 constexpr absl::Duration kLayoutInterval = absl::Seconds(1);
 constexpr absl::Duration kUpkeepInterval = absl::Seconds(5);  // Each upkeep reads all libraries.
 constexpr absl::Duration kStallTime = absl::Seconds(5);
+// A full cache may lose this share of its keys when it moves to nodes of the same size.
+constexpr uint64_t kUnforeseenEvictionsPercent = 5;
 
 class ImportRun {
  public:
@@ -51,6 +54,7 @@ class ImportRun {
   absl::Status Upkeep();
   absl::Status SyncLibraries();
   absl::Status CheckEvictions();
+  absl::Status CheckFirstCopyFits();
   // Retries `step` for kSidePatience, because a primary of either side may be failing over.
   absl::Status Retry(absl::FunctionRef<absl::Status()> step);
   // Follows the source's last evictions, and returns the keys that they do not explain.
@@ -68,6 +72,7 @@ class ImportRun {
   LibraryCopy libraries_{options_.destination, options_.replace || options_.mirror};
   bool mirrors_libraries_ = false;
   EvictionWatch evictions_;
+  bool stops_at_evictions_ = false;  // Until the end of the first copy.
   ShardCopies copies_{options_, source_, rate_};
   std::unique_ptr<CopyVerifier> verifier_;  // From the end of the first copy on.
   absl::Time layout_at_ = env_.now();
@@ -89,6 +94,8 @@ absl::Status ImportRun::Begin() {
   result_.removed = plan->extra_keys;
   result_.spared_databases = plan->rules.spared_databases;
   result_.skips_libraries = plan->skips_libraries;
+  result_.eviction_forecast = plan->eviction_forecast;
+  stops_at_evictions_ = plan->stops_at_evictions;
   mirrors_libraries_ = plan->mirrors_libraries;
   for (const std::string& name : plan->extra_libraries) libraries_.Adopt(name);
   const absl::StatusOr<uint64_t> keys = copies_.Begin(destination_, plan->databases, plan->rules);
@@ -125,6 +132,7 @@ absl::Status ImportRun::Follow() {
     maintenance.join();
     if (options_.verify && progress_.copying == 0) StartVerifier();
     status.Update(copies_.failure());
+    if (stops_at_evictions_) status.Update(CheckFirstCopyFits());
     const auto verified = verifier_ == nullptr ? std::nullopt : verifier_->result();
     if (verified.has_value()) status.Update(verified->status());
   }
@@ -204,6 +212,17 @@ absl::Status ImportRun::CheckEvictions() {
                      destination_.kind() != CopySide::Kind::kWholeDatabases;
   return fails ? absl::ResourceExhaustedError(DescribeEvictions(result_.evicted))
                : absl::OkStatus();
+}
+
+absl::Status ImportRun::CheckFirstCopyFits() {
+  if (progress_.copying == 0) {
+    stops_at_evictions_ = false;
+    RETURN_IF_ERROR(CheckEvictions());
+  }
+  if (result_.evicted <= progress_.keys * kUnforeseenEvictionsPercent / 100)
+    return absl::OkStatus();
+  return absl::ResourceExhaustedError(DescribeEvictions(result_.evicted) +
+                                      ". To allow evictions, add --accept-data-loss");
 }
 
 absl::Status ImportRun::Retry(absl::FunctionRef<absl::Status()> step) {

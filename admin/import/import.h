@@ -34,9 +34,9 @@ struct ImportOptions {
   bool exports = false;
   bool once = false;  // Ends by itself when all keys are copied.
   // Without one of these two, the destination must be empty.
-  bool replace = false;  // The destination keeps the keys that the source never had.
-  bool mirror = false;   // The destination loses them, which needs `accept_data_loss`.
-  bool accept_data_loss = false;
+  bool replace = false;           // The destination keeps the keys that the source never had.
+  bool mirror = false;            // The destination loses them, which needs `accept_data_loss`.
+  bool accept_data_loss = false;  // Also allows evictions.
   bool verify = false;
   uint64_t bytes_per_second = 0;  // Of reading the source. 0 means no limit.
   bool dry_run = false;           // Only checks both sides, and predicts `copied` and `removed`.
@@ -78,12 +78,13 @@ struct ImportResult {
   absl::Status source_link;  // Of CheckSourceLink(). With `verify`, an error fails the import.
   std::vector<std::string> replica_warnings;
   bool omits_whole_databases = false;
+  std::string eviction_forecast;  // See DescribeEvictedKeys().
 };
 
 // Calls `go_on` several times a second. When it returns false, the writers should have stopped, and
 // the import copies the changes until then. Errors: FAILED_PRECONDITION for what a side refuses,
-// DATA_LOSS if the source has lost keys, RESOURCE_EXHAUSTED for evictions under `verify`, CANCELLED
-// for an end during the first copy, UNAVAILABLE.
+// DATA_LOSS if the source has lost keys, RESOURCE_EXHAUSTED for evictions under `verify` or
+// without consent, CANCELLED for an end during the first copy, UNAVAILABLE.
 absl::StatusOr<ImportResult> Import(const ImportOptions& options,
                                     absl::FunctionRef<bool(const ImportProgress&)> go_on);
 

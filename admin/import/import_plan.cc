@@ -6,11 +6,25 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "admin/import/compare.h"
+#include "admin/import/destination_room.h"
 #include "admin/import/library_copy.h"
+#include "admin/import/source_size.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {
+
+void PlanEvictions(const ImportOptions& options, const CopySide& source,
+                   const CopySide& destination, ImportPlan* plan) {
+  DestinationRoom room(options.destination);
+  if (!room.MayEvict(plan->databases)) return;
+  MeasureSource(options, source, plan->databases, &room);
+  plan->eviction_forecast = room.Forecast();
+  // Behind a single port, a neighbour may cause the evictions.
+  plan->stops_at_evictions = !options.accept_data_loss && !room.EvictsAnyway() &&
+                             destination.kind() != CopySide::Kind::kWholeDatabases;
+}
 
 absl::Status PlanMirror(const ImportOptions& options, const CopySide& source,
                         const CopySide& destination, ImportPlan* plan) {
@@ -49,6 +63,7 @@ absl::Status PlanMirror(const ImportOptions& options, const CopySide& source,
   return absl::FailedPreconditionError(
       absl::StrCat("--mirror would delete from ", ToText(destination.seed()), " what the source ",
                    ToText(source.seed()), " lacks: ", absl::StrJoin(losses, ", "),
+                   plan->eviction_forecast.empty() ? "" : ". Also, ", plan->eviction_forecast,
                    ". Check the direction, and add --accept-data-loss"));
 }
 
@@ -84,8 +99,10 @@ absl::StatusOr<ImportPlan> PlanImport(const ImportOptions& options, const CopySi
     return absl::FailedPreconditionError(
         absl::StrCat(allowed.message(), ". To resume an earlier copy, give --mirror"));
   }
-  if (allowed.ok() && options.mirror) allowed = PlanMirror(options, source, destination, &plan);
   if (!allowed.ok()) return allowed;
+  PlanEvictions(options, source, destination, &plan);
+  if (options.mirror) RETURN_IF_ERROR(PlanMirror(options, source, destination, &plan));
+  if (!options.accept_data_loss) RETURN_IF_ERROR(RefuseEvictions(plan.eviction_forecast));
   return plan;
 }
 

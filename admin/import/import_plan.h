@@ -22,9 +22,13 @@ struct ImportPlan {
   // A mirror deletes these keys and libraries.
   uint64_t extra_keys = 0;
   std::set<std::string> extra_libraries;
+  std::string eviction_forecast;  // See DescribeEvictedKeys().
+  // The forecast is rough, so the first copy must stop if it causes many evictions after all.
+  bool stops_at_evictions = false;
 };
 
-// FAILED_PRECONDITION if the destination has data that the options do not allow to touch.
+// FAILED_PRECONDITION if the destination has data that the options do not allow to touch or
+// to evict.
 absl::StatusOr<ImportPlan> PlanImport(const ImportOptions& options, const CopySide& source,
                                       const CopySide& destination);
 

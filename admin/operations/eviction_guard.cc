@@ -48,11 +48,7 @@ absl::Status EvictionGuard::Judge(absl::FunctionRef<Overflows()> forecast) {
   ask_until_ = environment_.now() + kAskingTime;
   const Overflows overflows = forecast();
   const std::string evicted = DescribeEvictedKeys(overflows);
-  if (!evicted.empty() && environment_.on_evictions == OnEvictions::kRefuse) {
-    return absl::FailedPreconditionError(
-        StrCat("refused, because ", evicted,
-               ". To keep the keys, allow more memory; to evict them, add --accept-data-loss"));
-  }
+  if (environment_.on_evictions == OnEvictions::kRefuse) RETURN_IF_ERROR(RefuseEvictions(evicted));
   for (const std::string& harm : {evicted, DescribeRefusedWrites(overflows)}) {
     if (!harm.empty()) environment_.Report("risk", "warning: " + harm);
   }

@@ -132,4 +132,11 @@ std::string DescribeRefusedWrites(absl::Span<const Overflow> overflows) {
                 ListOverflows(full));
 }
 
+absl::Status RefuseEvictions(const std::string& evicted) {
+  if (evicted.empty()) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      StrCat("refused, because ", evicted,
+             ". To keep the keys, allow more memory; to evict them, add --accept-data-loss"));
+}
+
 }  // namespace slotmesh::admin

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/types/span.h"
 #include "slots/whole_slots.h"
 
@@ -57,6 +58,9 @@ Overflow ForecastOverflow(const std::string& node, const NodeMemory& before,
 // Each returns a sentence without a full stop, or nothing if no node suffers that harm.
 std::string DescribeEvictedKeys(absl::Span<const Overflow> overflows);
 std::string DescribeRefusedWrites(absl::Span<const Overflow> overflows);
+
+// FAILED_PRECONDITION, unless `evicted`, a result of DescribeEvictedKeys(), is empty.
+absl::Status RefuseEvictions(const std::string& evicted);
 
 }  // namespace slotmesh::admin
 

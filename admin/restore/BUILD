@@ -5,6 +5,7 @@ cc_folder(
     name = "restore",
     deps = [
         "//admin/import",
+        "//admin/planning",
         "//admin/repository",
         "//admin/resp",
         "//admin/rpc",

@@ -3,18 +3,21 @@
 #include <set>
 
 #include "absl/time/time.h"
+#include "admin/import/destination_room.h"
 #include "admin/import/evictions.h"
 #include "admin/import/library_copy.h"
 #include "admin/import/side_checks.h"
 #include "admin/restore/key_batches.h"
 #include "admin/restore/rdb_source.h"
 #include "admin/session/advice.h"
+#include "slots/base/status_macros.h"
+#include "slots/hash_slot.h"
 
 namespace slotmesh::admin {
 
 absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
-                                        const ClusterWriter::Environment& cluster, bool replace,
-                                        bool dry_run,
+                                        const ClusterWriter::Environment& cluster,
+                                        const ImportOptions& options,
                                         absl::FunctionRef<bool(const ImportProgress&)> go_on) {
   const absl::StatusOr<RdbSource> file = RdbSource::Open(path);
   if (absl::IsNotFound(file.status())) {
@@ -26,21 +29,32 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   ClusterWriter writer(cluster);
   ImportedFile counts;
   std::set<int> databases;
+  DestinationRoom room(cluster);
+  KeyBatches lookups(writer, WriteAction::kLookUp, 0, go_on);
+  const bool forecasts = options.dry_run || !options.accept_data_loss;
   const absl::StatusOr<RdbNotes> notes = file->Read([&](int database, const node::Entry& entry) {
     const bool expired = entry.IsExpired(now_ms);
     ++(expired ? counts.expired : counts.copied);
     if (expired) return absl::OkStatus();
     databases.insert(database);
-    return CheckValueSize(writer, database, entry);
+    RETURN_IF_ERROR(CheckValueSize(writer, database, entry));
+    const slots::Slot slot = slots::HashSlot(entry.key());
+    Arrival* const arrival = forecasts ? room.ArrivalAt(database, slot) : nullptr;
+    if (arrival == nullptr) return absl::OkStatus();
+    arrival->Add(PoolOfEntry(entry));
+    return options.replace ? lookups.LookUp(database, entry, slot, arrival) : absl::OkStatus();
   });
   if (!notes.ok()) return notes.status();
 
-  absl::Status done = writer.CheckRoom(databases, replace);
-  LibraryCopy libraries(cluster, replace);
-  if (done.ok())
-    done = dry_run ? libraries.Check(notes->libraries) : libraries.Sync(notes->libraries);
+  RETURN_IF_ERROR(writer.CheckRoom(databases, options.replace));
+  if (options.replace && room.MayEvict(databases)) RETURN_IF_ERROR(lookups.Flush());
+  counts.eviction_forecast = room.Forecast();
+  if (!options.accept_data_loss) RETURN_IF_ERROR(RefuseEvictions(counts.eviction_forecast));
+  LibraryCopy libraries(cluster, options.replace);
+  absl::Status done =
+      options.dry_run ? libraries.Check(notes->libraries) : libraries.Sync(notes->libraries);
   if (!done.ok()) return done;
-  if (dry_run) return counts;
+  if (options.dry_run) return counts;
   absl::StatusOr<CopySide> destination = CopySide::Open(cluster.member, cluster.open);
   if (!destination.ok()) return destination.status();
   EvictionWatch evictions;

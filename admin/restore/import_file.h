@@ -22,15 +22,17 @@ struct ImportedFile {
   uint64_t expired = 0;  // Keys that were left out.
   uint64_t evicted = 0;  // By the destination.
   std::vector<std::string> replica_warnings;
+  std::string eviction_forecast;  // See DescribeEvictedKeys().
 };
 
 // Calls `go_on` after each batch, and returns CANCELLED if that is false. Other errors name the
 // file and its fault, or are those of ClusterWriter. Without `replace`, the file's databases must
 // be empty in the cluster.
-// A dry run only checks and counts.
+// `keys` is 0 in the progress of the first pass.
+// Of `options`, only `replace`, `accept_data_loss` and `dry_run` apply.
 absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
-                                        const ClusterWriter::Environment& cluster, bool replace,
-                                        bool dry_run,
+                                        const ClusterWriter::Environment& cluster,
+                                        const ImportOptions& options,
                                         absl::FunctionRef<bool(const ImportProgress&)> go_on);
 
 }  // namespace slotmesh::admin

@@ -9,6 +9,7 @@
 #include "admin/session/advice.h"
 #include "node/codec/rdb_writer.h"
 #include "node/keyspace/entry_codec.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -51,6 +52,10 @@ absl::Status CheckValueSize(ClusterWriter& writer, int database, const node::Ent
   return writer.CheckLarge(state, EncodedValue::OfPayload(payload));
 }
 
+KeyPool PoolOfEntry(const node::Entry& entry) {
+  return {1, entry.has_expiry() ? 1U : 0U, entry.MemoryUsage(0) + kTableBytesPerKey};
+}
+
 absl::Status KeyBatches::Add(int database, const node::Entry& entry,
                              std::optional<slots::Slot> hash_slot) {
   const bool writes = action_ != WriteAction::kLookUp;
@@ -71,6 +76,13 @@ absl::Status KeyBatches::Add(int database, const node::Entry& entry,
     state.payload = node::DumpEntry(entry, /*compress=*/true, database);
   }
   bytes_ += state.key.size() + state.payload.capacity();
+  return absl::OkStatus();
+}
+
+absl::Status KeyBatches::LookUp(int database, const node::Entry& entry,
+                                std::optional<slots::Slot> hash_slot, Arrival* arrival) {
+  RETURN_IF_ERROR(Add(database, entry, hash_slot));
+  if (arrival != nullptr) measured_[std::string(entry.key())] = {arrival, PoolOfEntry(entry).bytes};
   return absl::OkStatus();
 }
 
@@ -122,6 +134,11 @@ absl::Status KeyBatches::Account(const absl::Status& written, size_t keys) {
   if (written.ok()) {
     progress_.copied += keys;
     if (existing_ == 0 && !found_.empty()) first_existing_ = found_.front();
+    for (const std::string& key : found_) {
+      if (const auto one = measured_.find(key); one != measured_.end())
+        one->second.first->replaced_bytes += one->second.second;
+    }
+    measured_.clear();
     existing_ += std::exchange(found_, {}).size();
     if (go_on_(progress_)) return absl::OkStatus();
   } else if (!absl::IsCancelled(written)) {

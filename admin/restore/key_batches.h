@@ -7,10 +7,13 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include "absl/container/flat_hash_map.h"
 #include "absl/functional/function_ref.h"
 #include "admin/import/import.h"
+#include "admin/planning/copy_forecast.h"
 #include "admin/writer/writer.h"
 #include "node/keyspace/entry.h"
 
@@ -18,6 +21,9 @@ namespace slotmesh::admin {
 
 // FAILED_PRECONDITION if the entry's value is too large for the destination. Changes nothing.
 absl::Status CheckValueSize(ClusterWriter& writer, int database, const node::Entry& entry);
+
+// The entry as a pool of one key.
+KeyPool PoolOfEntry(const node::Entry& entry);
 
 class KeyBatches {
  public:
@@ -39,6 +45,10 @@ class KeyBatches {
   absl::Status Add(int database, const node::Entry& entry,
                    std::optional<slots::Slot> hash_slot = std::nullopt);
   absl::Status Flush();  // Returns when the cluster has all keys so far.
+  // As Add. If the key turns out to exist, adds the entry's size to the replaced bytes of
+  // `arrival`, which may be null. REQUIRES: the action is kLookUp.
+  absl::Status LookUp(int database, const node::Entry& entry, std::optional<slots::Slot> hash_slot,
+                      Arrival* arrival);
   // Hands the next keys to `writer`, which it borrows instead. Flushes if that is another one.
   absl::Status SwitchTo(ClusterWriter& writer);
 
@@ -71,6 +81,8 @@ class KeyBatches {
   std::vector<KeyState> sent_states_;
   size_t sent_ = 0;
   std::vector<std::string> found_;
+  // The tally and the size of each key that LookUp has added to the batch.
+  absl::flat_hash_map<std::string, std::pair<Arrival*, uint64_t>> measured_;
 };
 
 }  // namespace slotmesh::admin

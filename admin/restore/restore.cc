@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "admin/import/destination_room.h"
 #include "admin/import/side_checks.h"
 #include "admin/resp/cause.h"
 #include "admin/restore/large_value.h"
@@ -46,6 +47,10 @@ class Restorer {
   std::optional<Place> PlaceOf(const SavedKeys::Key& key);
   // Asks once for each database.
   absl::StatusOr<bool> MayExist(const SavedKeys::Key& key, const Place& place);
+  // As DestinationRoom::ArrivalAt(). Also null if the restore needs no forecast.
+  Arrival* ArrivalOf(const SavedKeys::Key& key);
+  Arrival* ArrivalOfDatabase(slots::WholeDatabase saved, const backup::Layout& layout);
+  absl::Status CheckEvictions();
   absl::Status ChooseKind();
   absl::Status CheckValue(const SavedKeys::Key& key, const Place& place);
   absl::Status CheckKeys(KeyBatches::GoOn go_on);
@@ -62,6 +67,8 @@ class Restorer {
 
   // For the target's databases that get keys. A whole one has its saved slot as its index.
   std::map<int, bool> has_keys_;
+  DestinationRoom room_{target_.cluster()};
+  std::map<const slots::WholeDatabase*, Arrival*> whole_arrivals_;
   std::set<std::string> module_types_;
   std::vector<ModuleDelivery> module_records_;
   std::vector<slots::WholeDatabase> databases_;
@@ -89,6 +96,35 @@ absl::StatusOr<bool> Restorer::MayExist(const SavedKeys::Key& key, const Place& 
   const absl::StatusOr<bool> empty = place.writer.IsEmpty(place.database);
   if (!empty.ok()) return empty.status();
   return known->second = !*empty;
+}
+
+Arrival* Restorer::ArrivalOf(const SavedKeys::Key& key) {
+  if (options_.accept_data_loss && !options_.dry_run) return nullptr;
+  const std::optional<backup::Layout>& layout = target_.layout();
+  if (key.whole == nullptr || !layout.has_value() || !layout->clustered)
+    return room_.ArrivalAt(key.database, key.hash_slot.value_or(0));
+  const auto [known, is_new] = whole_arrivals_.try_emplace(key.whole);
+  if (is_new) known->second = ArrivalOfDatabase(*key.whole, *layout);
+  return known->second;
+}
+
+// The owner of a new database is known only if there is one shard.
+Arrival* Restorer::ArrivalOfDatabase(slots::WholeDatabase saved, const backup::Layout& layout) {
+  const auto present = std::ranges::find(layout.databases, saved.name, &slots::WholeDatabase::name);
+  const bool exists = present != layout.databases.end();
+  if (exists) saved.limit = present->limit;
+  for (const backup::ShardLayout& shard : layout.shards) {
+    if (exists ? shard.slots.Contains(present->slot) : layout.shards.size() == 1)
+      return room_.ArrivalAt(saved, shard.primary);
+  }
+  return room_.ArrivalAt(saved, std::nullopt);
+}
+
+absl::Status Restorer::CheckEvictions() {
+  const std::string evicted = room_.Forecast();
+  if (!options_.accept_data_loss) return RefuseEvictions(evicted);
+  if (!evicted.empty()) report_.warnings.push_back(absl::StrCat("Warning: ", evicted, "."));
+  return absl::OkStatus();
 }
 
 // A target without hash slots has only one set of numbered databases.
@@ -132,8 +168,10 @@ absl::Status Restorer::CheckKeys(KeyBatches::GoOn go_on) {
     absl::Status added = lookups.SwitchTo(place->writer);
     const absl::StatusOr<bool> may_exist = added.ok() ? MayExist(key, *place) : added;
     if (!may_exist.ok()) return may_exist.status();
-    if (*may_exist && (!options_.replace || options_.dry_run))
-      return lookups.Add(place->database, key.entry, key.hash_slot);
+    Arrival* const arrival = ArrivalOf(key);
+    if (arrival != nullptr) arrival->Add(PoolOfEntry(key.entry));
+    if (*may_exist && (!options_.replace || options_.dry_run || arrival != nullptr))
+      return lookups.LookUp(place->database, key.entry, key.hash_slot, arrival);
     return report_.restored % KeyBatches::kKeysMax == 0 ? lookups.Flush() : absl::OkStatus();
   });
   if (status.ok()) status = lookups.Flush();
@@ -193,6 +231,7 @@ absl::Status Restorer::Check(KeyBatches::GoOn go_on) {
   absl::Status status = ChooseKind();
   if (status.ok()) status = CheckKeys(go_on);
   if (status.ok()) status = CheckModuleTypes(module_types_, target_);
+  if (status.ok()) status = CheckEvictions();
   if (status.ok()) status = PlanTheRest();
   const bool in_use = std::ranges::any_of(has_keys_, [](const auto& one) { return one.second; });
   if (!status.ok() || module_records_.empty() || options_.replace || !in_use) return status;

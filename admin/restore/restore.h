@@ -19,6 +19,7 @@ namespace slotmesh::admin {
 struct RestoreOptions {
   KeyChoice choice;
   bool replace = false;
+  bool accept_data_loss = false;  // Allows evictions.
   bool dry_run = false;
   bool without_config = false;  // Leaves out users and settings.
   bool without_module_data = false;

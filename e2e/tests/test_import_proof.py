@@ -29,6 +29,8 @@ from tests.test_import import DEBUG
 from tests.test_import_libraries import library
 from tests.test_rdb import fill
 
+CONSENT = "--accept-data-loss"
+FORECAST = "this change evicts about"
 SUCCESS = "has what the source had"
 
 
@@ -71,16 +73,58 @@ class ProofCase(E2eTest):
                    "both have the same strings")
 
 
+def leave_room(node: Node, room_bytes: int) -> None:
+    limit = int(node.info("memory")["used_memory"]) + room_bytes
+    node.call("CONFIG", "SET", "maxmemory", limit, "maxmemory-policy", "allkeys-lru")
+
+
 class VerifiedImportTest(ProofCase):
+    def test_a_copy_that_would_evict_changes_nothing(self) -> None:
+        self.old.call("FUNCTION", "LOAD", library("refused"))
+        for node, prefix in ((self.old, "old"), (self.new, "new")):
+            node.call("DEBUG", "POPULATE", 5000, prefix, 2000)
+            node.call("SAVE")
+            leave_room(node, 2_000_000)
+        digests = [node.call("DEBUG", "DIGEST") for node in (self.old, self.new)]
+        file = f"{self.old.folder}/dump.rdb"
+        for command, other, *options in (("import", self.old.address, "--once"),
+                                         ("export", self.old.address, "--once"),
+                                         ("import", file), ("restore", file)):
+            self.sides[0] = other
+            self.assertIn(CONSENT, self.expect(1, FORECAST, command, *options, "--replace"))
+            self.expect(1, FORECAST, command, *options, "--replace", "--dry-run")
+            self.expect(0, FORECAST, command, *options, "--replace", "--dry-run", CONSENT)
+        self.assertEqual([node.call("DEBUG", "DIGEST") for node in (self.old, self.new)], digests)
+        self.assertEqual(self.new.call("FUNCTION", "LIST"), [])
+
+    def test_replaced_keys_need_no_room(self) -> None:
+        for node in (self.old, self.new):
+            node.call("DEBUG", "POPULATE", 15_000, "key", 2000)
+        self.old.call("SAVE")
+        leave_room(self.new, 10_000_000)
+        for mode in ("--mirror", "--replace"):
+            self.expect(0, "15000", "import", "--once", mode)
+        self.sides[0] = f"{self.old.folder}/dump.rdb"
+        for command in ("import", "restore"):
+            self.expect(0, "15000 keys", command, "--replace")
+        self.assertEqual(self.new.call("DBSIZE"), 15_000)
+
+    def test_unforeseen_evictions_fail_the_import_unless_info_is_denied(self) -> None:
+        self.old.call("DEBUG", "POPULATE", 10_000, "key", 2000)
+        leave_room(self.new, 15_000_000)
+        self.assertIn(CONSENT, self.expect(1, "and evicted", "import", "--once"))
+        self.new.call("ACL", "SETUSER", "default", "-info")
+        self.addCleanup(self.new.call, "ACL", "SETUSER", "default", "+info")
+        self.expect(0, "10000", "import", "--once", "--replace")
+
     def test_evictions_replace_the_success_and_fail_the_proof(self) -> None:
         self.old.call("DEBUG", "POPULATE", 5000, "key", 2000)
         self.old.call("SAVE")
-        limit = int(self.new.info("memory")["used_memory"]) + 4_000_000
-        self.new.call("CONFIG", "SET", "maxmemory", limit, "maxmemory-policy", "allkeys-lru")
-        self.assertNotIn(SUCCESS, self.expect(0, "and evicted", "import", "--once"))
-        self.expect(1, "and evicted", "import", "--once", "--mirror", "--verify")
+        leave_room(self.new, 4_000_000)
+        self.assertNotIn(SUCCESS, self.expect(0, "and evicted", "import", "--once", CONSENT))
+        self.expect(1, "and evicted", "import", "--once", "--mirror", "--verify", CONSENT)
         self.sides[0] = f"{self.old.folder}/dump.rdb"
-        self.expect(0, "and evicted", "import", "--replace")
+        self.expect(0, "and evicted", "import", "--replace", CONSENT)
         self.expect(2, "need a running source", "import", "--verify")
 
     def test_a_mirror_resumes_and_deletes_only_with_consent(self) -> None:

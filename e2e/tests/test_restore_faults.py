@@ -123,5 +123,12 @@ class RestoreFaultTest(BackupTest):
         self.assertRegex(self.restore(node, "--without-config", code=1)["error"],
                          rf"on {node.address}: OOM .* At least [1-9]\d+ of {KEYS} keys")
         node.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random")
-        [warning] = self.restore(node, "--without-config", "--replace")["warnings"]
+        again = ("--without-config", "--replace")
+        self.assertRegex(self.restore(node, *again, code=1)["error"],
+                         rf"evicts about \d+ keys .* on {node.address}")
+        [warning] = self.restore(node, *again, "--accept-data-loss")["warnings"]
         self.assertRegex(warning, rf"{node.address} .* evicted \d+ keys")
+        # A cache that evicts anyway takes a few keys without consent.
+        node.call("DEL", *(f"key:{i}" for i in range(10)))
+        node.call("CONFIG", "SET", "maxmemory", int(node.info("memory")["used_memory"]) - 200_000)
+        self.assertEqual(self.restore(node, "--match", "key:?")["restored"], 10)

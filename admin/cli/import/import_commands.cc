@@ -32,6 +32,11 @@ struct ImportArguments {
   ImportOptions options;  // Only its flags are set.
 };
 
+std::vector<std::string> NotesOfForecast(const std::string& evicted) {
+  if (evicted.empty()) return {};
+  return {"warning: " + evicted};
+}
+
 int RunImportFile(const Invocation& cli, const ImportArguments& args) {
   if (args.options.mirror || args.options.verify || !args.rate_limit.empty()) {
     return cli.Fail(absl::InvalidArgumentError(
@@ -40,17 +45,21 @@ int RunImportFile(const Invocation& cli, const ImportArguments& args) {
   }
   const auto cluster = ClusterToFill(cli);
   if (!cluster.ok()) return cli.Fail(cluster.status());
+  ImportOptions options = args.options;
+  options.dry_run = cli.dry_run;
   CopyLine line(cli);
-  const absl::StatusOr<ImportedFile> done = ImportFile(
-      args.other, *cluster, args.options.replace, cli.dry_run, [&](const ImportProgress& progress) {
+  const absl::StatusOr<ImportedFile> done =
+      ImportFile(args.other, *cluster, options, [&](const ImportProgress& progress) {
         const bool interrupted = cli.environment.interrupted();
-        line.Show(ImportProgressLine(progress));
+        if (progress.keys > 0) line.Show(ImportProgressLine(progress));
         return !interrupted;
       });
   line.Close();
   if (!done.ok()) return FailCopy(cli, done.status());
   if (cli.dry_run)
-    return DryRun{{StrCat("copy ", Counted(done->copied, "key"), " from ", args.other)}}.Show(cli);
+    return DryRun{{StrCat("copy ", Counted(done->copied, "key"), " from ", args.other)},
+                  NotesOfForecast(done->eviction_forecast)}
+        .Show(cli);
   if (done->evicted > 0)
     cli.environment.err(absl::StrCat("Warning: ", DescribeEvictions(done->evicted), ".\n"));
   for (const std::string& warning : done->replica_warnings)
@@ -91,6 +100,7 @@ DryRun DescribeCopy(const ImportOptions& options, const ImportResult& result) {
   const std::string destination = ToText(options.destination.member);
   DryRun run{{StrCat("copy ", Counted(result.copied, "key"), " from ", ToText(options.source),
                      " to ", destination)}};
+  run.notes = NotesOfForecast(result.eviction_forecast);
   if (result.removed > 0)
     run.steps.push_back(StrCat("delete ", Counted(result.removed, "key"), " from ", destination));
   if (!options.once) run.steps.emplace_back("copy all changes until Ctrl-C");
@@ -170,8 +180,7 @@ void AddCopyFlags(ImportOptions* flags, std::vector<Option>* options) {
         .excludes = "--replace"},
        {.name = "--accept-data-loss",
         .value = &flags->accept_data_loss,
-        .help = "Let --mirror delete what the source lacks",
-        .needs = "--mirror"},
+        .help = "Let the destination evict keys, and --mirror delete what the source lacks"},
        {.name = "--verify",
         .value = &flags->verify,
         .help = "Compare both sides, and fail unless they are equal at the end"}});

@@ -1,0 +1,79 @@
+#include "admin/import/destination_room.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "admin/resp/backup_calls.h"
+#include "slots/database_text.h"
+
+namespace slotmesh::admin {
+
+InfoFields InfoOrEmpty(const OpenConnection& open, const HostPort& server, int database) {
+  absl::StatusOr<RespClient> client = open(server);
+  if (!client.ok()) return {};
+  if (database != 0 && !StatusOfReply(server, client->Ask({"SELECT", absl::StrCat(database)})).ok())
+    return {};
+  const absl::StatusOr<node::ReplyValue> info = client->Ask({"INFO"});
+  return StatusOfReply(server, info).ok() ? ParseInfoFields(info->text) : InfoFields();
+}
+
+DestinationRoom::DestinationRoom(const ClusterWriter::Environment& destination)
+    : destination_(destination), by_hash_slot_(slots::kSlotCount) {
+  const absl::StatusOr<CopySide> side = CopySide::Open(destination.member, destination.open);
+  if (!side.ok()) return;
+  single_port_ = side->kind() == CopySide::Kind::kWholeDatabases;
+  if (single_port_) return;
+  for (const CopySide::Part& part : side->parts()) {
+    CopyReceiver& receiver = ReceiverOf(part);
+    part.slots.HashSlots().ForEach([&](slots::Slot slot) { by_hash_slot_[slot] = &receiver; });
+  }
+}
+
+CopyReceiver& DestinationRoom::ReceiverOf(const CopySide::Part& part) {
+  const auto [known, is_new] = receivers_.try_emplace(part.name());
+  if (is_new) {
+    known->second = CopyReceiver::OfInfo(
+        part.name(), InfoOrEmpty(destination_.open, part.server, part.only.value_or(0)), part.only);
+  }
+  return known->second;
+}
+
+Arrival* DestinationRoom::ArrivalAt(int database, slots::Slot hash_slot) {
+  CopyReceiver*& receiver = single_port_ ? by_database_[database] : by_hash_slot_[hash_slot];
+  if (single_port_ && receiver == nullptr)
+    receiver = &ReceiverOf({.server = destination_.member, .only = database});
+  if (receiver == nullptr || !receiver->may_evict()) return nullptr;
+  return &receiver->arrivals[NodeMemory::kHashSlots];
+}
+
+Arrival* DestinationRoom::ArrivalAt(const slots::WholeDatabase& database,
+                                    const std::optional<HostPort>& owner) {
+  CopyReceiver* receiver = &ReceiverOf({.server = owner.value_or(destination_.member)});
+  if (!owner.has_value()) {
+    const CopyReceiver alone{slots::Describe(database.name),
+                             {.limit = {0, receiver->memory.limit.policy}}};
+    receiver = &receivers_.try_emplace(alone.name, alone).first->second;
+  }
+  if (!receiver->may_evict() && database.limit == slots::DatabaseLimit()) return nullptr;
+  Arrival& arrival = receiver->arrivals[database.slot];
+  arrival.pool.limit = database.limit;
+  return &arrival;
+}
+
+bool DestinationRoom::MayEvict(const std::set<int>& databases) {
+  for (const int database : databases) ArrivalAt(database, 0);  // A single port is asked only now.
+  return std::ranges::any_of(receivers_, [](const auto& one) { return one.second.may_evict(); });
+}
+
+bool DestinationRoom::EvictsAnyway() const {
+  return std::ranges::any_of(receivers_, [](const auto& one) { return one.second.evicts_anyway; });
+}
+
+std::string DestinationRoom::Forecast() const {
+  std::vector<Overflow> overflows;
+  overflows.reserve(receivers_.size());
+  for (const auto& [name, receiver] : receivers_) overflows.push_back(receiver.Forecast());
+  return DescribeEvictedKeys(overflows);
+}
+
+}  // namespace slotmesh::admin
