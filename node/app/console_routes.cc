@@ -1,7 +1,6 @@
 #include "node/app/console_routes.h"
 
 #include <algorithm>
-#include <array>
 #include <string_view>
 #include <vector>
 
@@ -12,6 +11,7 @@
 #include "admin/console/files.h"
 #include "admin/view/json_output.h"
 #include "node/app/http_access.h"
+#include "node/engine/rights.h"
 #include "slots/base/plain_text.h"
 #include "slots/base/strings.h"
 #include "slots/base/time_units.h"
@@ -38,18 +38,18 @@ HttpResponse JsonResponse(std::function<std::string()> make_body) {
 
 // What a route requires in addition to http-auth, which guards all of them.
 struct RouteRight {
-  bool needs_login() const { return !command[0].empty(); }
+  bool needs_login() const { return !command.empty(); }
 
-  std::array<std::string_view, 2> command;  // The user must be allowed to run it.
+  std::string_view command;  // The user must be allowed to run it.
   bool reads_all_keys = false;
 };
 constexpr RouteRight kNoLogin = {};  // Only for a route that shows no user's data.
-constexpr RouteRight kMayListKeys = {{"serverload", "hotkeys"}, /*reads_all_keys=*/true};
-constexpr RouteRight kMayReadSlowLog = {{"slowlog", "get"}};
-constexpr RouteRight kMayListClients = {{"client", "list"}};
+constexpr RouteRight kMayListKeys = {"serverload|hotkeys", /*reads_all_keys=*/true};
+constexpr RouteRight kMayReadSlowLog = {"slowlog|get"};
+constexpr RouteRight kMayListClients = {"client|list"};
 
 bool HasRouteRight(const Engine& engine, const AclUser& user, const RouteRight& right) {
-  return MayRunCommand(engine, user, right.command) &&
+  return HasRight(engine, user, right.command) &&
          (!right.reads_all_keys || user.AllowsPrefix("", AclAccess::kRead));
 }
 

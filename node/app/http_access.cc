@@ -1,6 +1,5 @@
 #include "node/app/http_access.h"
 
-#include <array>
 #include <memory>
 
 #include "absl/strings/escaping.h"
@@ -8,6 +7,7 @@
 #include "gossip/bus/auth.h"
 #include "node/acl/users.h"
 #include "node/engine/access_control.h"
+#include "node/engine/rights.h"
 #include "node/registry/registry.h"
 #include "slots/base/strings.h"
 
@@ -45,11 +45,6 @@ std::shared_ptr<const AclUser> FindHttpUser(Engine& engine, std::string_view aut
   return nullptr;
 }
 
-bool MayRunCommand(const Engine& engine, const AclUser& user, Args words) {
-  const Command* const command = engine.registry.ResolveOriginal(words);
-  return command != nullptr && AccessControl::Check(user, *command, words).allowed();
-}
-
 admin::HttpResponse AskForLogin(std::string_view authorization) {
   return {.status = 401,
           .body = ParseBasic(authorization).has_value()
@@ -62,8 +57,7 @@ std::optional<admin::HttpResponse> RefuseHttp(Engine& engine, std::string_view p
   if (!engine.config.http_auth || path == "/healthz" || path == "/readyz") return std::nullopt;
   const std::shared_ptr<const AclUser> user = FindHttpUser(engine, authorization);
   if (user == nullptr) return AskForLogin(authorization);
-  constexpr std::array<std::string_view, 1> kInfo = {"info"};
-  if (MayRunCommand(engine, *user, kInfo)) return std::nullopt;
+  if (HasRight(engine, *user, "info")) return std::nullopt;
   return admin::HttpResponse{.status = 403, .body = "This user may not run INFO.\n"};
 }
 

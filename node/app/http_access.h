@@ -18,8 +18,6 @@ namespace slotmesh::node {
 // The user that the header `authorization` proves to be. Null if there is none, and for a user
 // without a password. Wrong passwords are in ACL LOG.
 std::shared_ptr<const AclUser> FindHttpUser(Engine& engine, std::string_view authorization);
-// `words` has the command's original name.
-bool MayRunCommand(const Engine& engine, const AclUser& user, Args words);
 // The response to a request for which FindHttpUser() finds nobody.
 admin::HttpResponse AskForLogin(std::string_view authorization);
 

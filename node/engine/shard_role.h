@@ -48,7 +48,7 @@ class ShardRole {
 
   // --- Requests and replies. ---
 
-  // Decides whether a request with keys, or a write without keys, may run on this node now.
+  // Decides whether a request that names, reads or writes keys may run on this node now.
   virtual Verdict Admit(const SlotRequest& request, const Client& client) = 0;
   // True while replies to writes may be sent (SAFETY 7). Otherwise the caller closes the connection
   // (SAFETY 16).
