@@ -17,15 +17,15 @@ absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& c
     joiner.request.set_replica_of(replica_of->id());
   }
   uint64_t keys = 0;
-  absl::Status ready = PrepareJoiner(address, cli.connect, cluster.status(), accept_data_loss,
-                                     cli.dry_run ? &keys : nullptr);
-  if (!ready.ok() && !absl::IsUnauthenticated(ready)) return ready;
-  joiner.login = ready;
+  const absl::Status ready = PrepareJoiner(address, cli.connect, cluster.status(), accept_data_loss,
+                                           cli.dry_run ? &keys : nullptr);
+  if (!absl::IsUnauthenticated(ready)) RETURN_IF_ERROR(ready);
   if (keys > 0)
     joiner.rehearsed.steps.push_back(StrCat("remove ", Counted(keys, "key"), " from ", address));
   ASSIGN_OR_RETURN(*joiner.request.mutable_node(),
-                   ready.ok() ? LocateForJoin(address, cli.connect, &joiner.id)
-                              : LocateLockedJoiner(cli, cluster.status(), address, ready));
+                   ready.ok()
+                       ? LocateForJoin(address, cli.connect, &joiner.id)
+                       : LocateLockedJoiner(cli, cluster.status(), address, ready, &joiner.id));
   if (cli.dry_run) RETURN_IF_ERROR(joiner.rehearsed.Rehearse(cluster.entry(), joiner.request));
   return joiner;
 }

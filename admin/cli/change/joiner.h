@@ -11,8 +11,7 @@
 namespace slotmesh::admin {
 
 struct Joiner {
-  absl::Status login;  // An error if the node admits the tool only after it has joined.
-  std::string id;      // Empty in that case.
+  std::string id;
   wire::AddNodeRequest request;
   DryRun rehearsed;  // The steps of the join, with --dry-run.
 };

@@ -23,13 +23,15 @@ bool SharesUser(AdminClient& member, const std::string& name) {
 
 // NOT_FOUND if route.bus belongs to another node.
 absl::Status CheckJoinerByBus(const HostPort& node, const wire::ClusterStatus& cluster,
-                              const ConnectOptions& route, const CliEnvironment& environment) {
+                              const ConnectOptions& route, const CliEnvironment& environment,
+                              std::string* id) {
   ASSIGN_OR_RETURN(const Session session, ConnectTo(node, route, environment));
   ASSIGN_OR_RETURN(const wire::ClusterStatus status, session.client->Status());
   const auto own = std::find_if(status.nodes().begin(), status.nodes().end(), [&](const auto& one) {
     return one.myself() && (one.port() == node.port || one.tls_port() == node.port);
   });
   if (own == status.nodes().end()) return absl::NotFoundError("another node has that bus");
+  *id = own->id();
   const auto is_joiner = [&own](const wire::Node& member) { return member.id() == own->id(); };
   if (std::ranges::any_of(cluster.nodes(), is_joiner)) return absl::OkStatus();
   ASSIGN_OR_RETURN(const auto standing,
@@ -44,7 +46,7 @@ absl::Status CheckJoinerByBus(const HostPort& node, const wire::ClusterStatus& c
 absl::StatusOr<wire::Address> LocateLockedJoiner(const Invocation& cli,
                                                  const wire::ClusterStatus& cluster,
                                                  const std::string& node,
-                                                 const absl::Status& refusal) {
+                                                 const absl::Status& refusal, std::string* id) {
   ASSIGN_OR_RETURN(const HostPort joiner, ParseHostPort(node));
   ASSIGN_OR_RETURN(const Session member, cli.Connect());
   const std::string& user = cli.connect.login.user;
@@ -57,10 +59,10 @@ absl::StatusOr<wire::Address> LocateLockedJoiner(const Invocation& cli,
   route.bus = ToText({joiner.host, cli.environment.port_to_dial(static_cast<uint16_t>(bus_port))});
   route.secret_file.clear();
   route.secret = member.auth->secret();
-  absl::Status fit = CheckJoinerByBus(joiner, cluster, route, cli.environment);
+  absl::Status fit = CheckJoinerByBus(joiner, cluster, route, cli.environment, id);
   if (absl::IsUnauthenticated(fit)) {
     route.secret.clear();  // A node gets an agreed secret only when it joins.
-    fit = CheckJoinerByBus(joiner, cluster, route, cli.environment);
+    fit = CheckJoinerByBus(joiner, cluster, route, cli.environment, id);
   }
   if (absl::IsUnauthenticated(fit)) {
     return absl::UnauthenticatedError(

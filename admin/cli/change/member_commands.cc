@@ -142,7 +142,6 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
   const wire::Node* const primary = PrimaryOf(before, old.shard());
   auto joiner = ReadyJoiner(cli, *cluster, args.new_address, primary, args.accept_data_loss);
   if (!joiner.ok()) return cli.Fail(joiner.status());
-  if (!joiner->login.ok()) return cli.Fail(joiner->login);
   if (cli.dry_run) {  // The new node cannot rehearse its own steps before it has joined.
     std::vector<std::string>& steps = joiner->rehearsed.steps;
     if (IsPrimary(old))
