@@ -16,8 +16,8 @@ def cc_grpc_library(name, srcs, deps = [], services = COLD):
       name: the library.
       srcs: one .proto file of this package. The code of several cannot share a group.
       deps: cc_grpc_library targets whose .proto files these import.
-      services: the level of bazel/optimisation.bzl for the code of the gRPC services. None for a
-        file without services, whose library then needs no gRPC.
+      services: the level of bazel/optimisation.bzl for the code of the gRPC services. None
+        generates only the messages, and the library then needs no gRPC.
     """
     native.filegroup(
         name = name + "_protos",

@@ -1,12 +1,19 @@
 # The messages of the Admin service, and its clients.
 load("//bazel:folder.bzl", "cc_folder", "cc_tests")
-load("//bazel:optimisation.bzl", "COLD", "ONCE")
+load("//bazel:optimisation.bzl", "COLD")
 load("//bazel:proto.bzl", "cc_grpc_library")
 
 cc_grpc_library(
     name = "admin_proto",
     srcs = ["admin.proto"],
-    services = ONCE,
+    services = None,
+    deps = [":shared_proto"],
+)
+
+cc_grpc_library(
+    name = "shared_proto",
+    srcs = ["shared.proto"],
+    services = None,
 )
 
 cc_folder(
