@@ -76,6 +76,7 @@ cluster-machine:
     The machine that runs the node's container, so that copies and votes are spread over machines.
     By default, the announced address names the machine.
 cluster-name:
+  values: at most 64 bytes of printable UTF-8
   meaning: >-
     The name in the console's header and title, up to 64 bytes of printable UTF-8. Without one, the
     console shows the node's address.
