@@ -195,7 +195,8 @@ class RightsTest(GuardedClusterTest):
     def state(self):
         self.act_as("admin")
         members = [(row["id"], row["role"], row["slots"]) for row in self.json("nodes")["nodes"]]
-        lists = [self.json(*line.split()) for line in ("users list", "config get", "functions list")]
+        lists = [self.json(*line.split())
+                 for line in ("users list", "config get", "functions list")]
         return members, lists, len(self.json("database", "list")["databases"])
 
     def test_a_changing_subcommand_refuses_all_other_users(self):

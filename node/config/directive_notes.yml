@@ -78,8 +78,8 @@ cluster-machine:
 cluster-name:
   values: at most 64 bytes of printable UTF-8
   meaning: >-
-    The name in the console's header and title, up to 64 bytes of printable UTF-8. Without one, the
-    console shows the node's address.
+    The name in the console's header and title. Without one, the console shows
+    the node's address.
 cluster-primaries:
   meaning: >-
     Declares the number of shards at which the cluster forms by itself. It then also repairs and

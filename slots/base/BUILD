@@ -12,6 +12,7 @@ cc_tests(
     deps = [
         ":base",
         "@nlohmann_json",
+        "@rapidcheck",
     ],
 )
 

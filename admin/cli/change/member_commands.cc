@@ -367,7 +367,7 @@ Subcommand RollingRestartCommand() {
       .summary = "Restart all nodes, one at a time",
       .examples = {{"Let each node restart itself", "rolling-restart"},
                    {"Restart them through a script of yours",
-                    "rolling-restart --command './restart.sh {host} {port}'"}},
+                    "rolling-restart --command '/opt/bin/restart-node {host} {port}'"}},
       .options =
           {{.name = "--command",
             .value = &args->command,
