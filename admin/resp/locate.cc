@@ -189,7 +189,7 @@ absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& 
   std::map<std::string, std::string> config =
       AskConfig(*client, {"CONFIG", "GET", "cluster-announce-bus-port", "cluster-port", "port",
                           "tls-port", "tls-cluster"});
-  location.bus_has_tls = config["tls-cluster"] == "yes";
+  if (!config.empty()) location.bus_has_tls = config["tls-cluster"] == "yes";
   const std::optional<uint16_t> listening = UnannouncedBusPort(config);
   const bool direct = listening.has_value() && IsUntranslated(node, *client);
   location.own_bus_port = direct ? *listening : location.bus_port;

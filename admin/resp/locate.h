@@ -58,9 +58,9 @@ struct NodeLocation {
   // The port at which the caller reaches the bus. It differs from `bus_port` if that is a mapped
   // port and the caller is behind the mapping too.
   uint16_t own_bus_port = 0;
-  bool bus_has_tls = false;           // Also false if this client may not read settings.
+  std::optional<bool> bus_has_tls;    // Absent if this client may not read settings.
   std::optional<std::string> secret;  // Its cluster-secret, if it lets this client see it.
-  std::optional<std::string> user;    // This client's. Absent if the node lacks SERVERADMIN.
+  std::optional<std::string> user;    // This client's. Absent if it cannot use SERVERADMIN.
 };
 // Asks CLUSTER NODES, and CONFIG GET cluster-secret if `want_secret`. UNAVAILABLE if nobody
 // answers, UNAUTHENTICATED if a password is needed, RESOURCE_EXHAUSTED if the node is busy or at

@@ -43,7 +43,11 @@ absl::Status OnSettings(RunningCall& call, const wire::SettingsRequest&,
                         wire::SettingsReply* reply) {
   UrgentControl* const urgent = call.state.options.urgent;
   if (urgent == nullptr) return absl::UnimplementedError("the node has no settings");
-  return ReplyWith(urgent->Settings(), reply);
+  RETURN_IF_ERROR(ReplyWith(urgent->Settings(), reply));
+  for (auto& user : *reply->mutable_users()) {
+    if (!call.caller.is_administrator) user.clear_passwords();
+  }
+  return absl::OkStatus();
 }
 
 absl::Status OnStanding(RunningCall& call, const wire::StandingRequest&,
@@ -86,7 +90,11 @@ absl::Status OnModules(RunningCall& call, const wire::ModulesRequest&, wire::Mod
 absl::Status OnConfig(RunningCall& call, const wire::ConfigRequest& request,
                       wire::ConfigReply* reply) {
   ASSIGN_OR_RETURN(ConfigControl* const config, call.config());
-  return ReplyWith(config->Report(request.with_users()), reply);
+  RETURN_IF_ERROR(ReplyWith(config->Report(request.with_users()), reply));
+  for (auto& setting : *reply->mutable_settings()) {
+    if (!call.caller.is_administrator && setting.digest() != 0) setting.set_digest(1);
+  }
+  return absl::OkStatus();
 }
 
 std::string RightsForConfig(const std::string& bytes) {

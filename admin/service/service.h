@@ -50,6 +50,8 @@ struct AdminServiceOptions {
 struct AdminCaller {
   Actor actor;
   std::string subcommand;  // Of `slotmesh`, as the caller states it. May be empty.
+  // Others get no digests of credentials, with which they could test guesses.
+  bool is_administrator = true;
   std::function<bool()> has_gone;
   // Passes on a serialised reply, and may block. Returns false if the caller has gone.
   std::function<bool(std::string)> send;

@@ -35,9 +35,9 @@ absl::StatusOr<NodeLocation> AskLocation(const HostPort& node, const ConnectOpti
 }
 
 // A user who speaks TLS must not send changes over a bus in plain text.
-bool CanUseBus(const NodeLocation& node, const ConnectOptions& options) {
-  if (!node.secret.has_value()) return false;
-  return node.bus_has_tls ? !options.tls_certificate_file.empty() : !options.tls;
+bool TlsFitsBus(const NodeLocation& node, const ConnectOptions& options) {
+  const bool has_files = !options.tls_certificate_file.empty() && !options.tls_ca_file.empty();
+  return node.bus_has_tls.value_or(has_files) ? has_files : !options.tls;
 }
 
 absl::StatusOr<std::unique_ptr<bus::Authenticator>> BusCredentials(
@@ -101,7 +101,8 @@ absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& op
     ASSIGN_OR_RETURN(const NodeLocation location, AskLocation(node, options, secret.empty()));
     session.bus = ToText({node.host, location.own_bus_port});
     session.user = location.user.value_or(options.login.user);
-    on_bus = !secret.empty() || !location.user.has_value() || CanUseBus(location, options);
+    const bool has_secret = !secret.empty() || location.secret.has_value();
+    on_bus = !location.user.has_value() || (has_secret && TlsFitsBus(location, options));
     secret = location.secret.value_or(secret);
   }
   if (on_bus) {

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/resp/cause.h"
 #include "admin/rpc/methods.h"
+#include "admin/session/advice.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
@@ -15,6 +16,7 @@ namespace {
 
 // A member answers twice a second while a call runs. This is the patience of the bus's keepalives.
 constexpr absl::Duration kSilenceMax = absl::Seconds(15);
+constexpr absl::Duration kBusyPause = absl::Milliseconds(200);
 
 class UserClient final : public AdminClient {
  public:
@@ -59,17 +61,23 @@ class UserClient final : public AdminClient {
         std::min(deadline, options_.now() + std::max(kSilenceMax, options_.timeout));
     while (options_.now() < end) {
       auto news = port_->Listen(end - options_.now());
-      if (!news.ok()) return About(options_.node, news.status());
+      if (!news.ok()) {
+        return WithAdvice(About(options_.node, news.status()),
+                          "The node has stopped, or has revoked this user. A change may have been "
+                          "made all the same, which slotmesh events shows.");
+      }
       if (news->has_value()) return **std::move(news);
     }
     return About(options_.node, absl::DeadlineExceededError("the node did not answer in time"));
   }
 
   absl::Status Follow(absl::Time deadline, Message* reply, absl::FunctionRef<bool()> on_reply) {
-    for (;;) {
+    for (bool has_started = false;; has_started = true) {
       ASSIGN_OR_RETURN(const node::ReplyValue news, Receive(deadline));
-      // A change of the member's role ends the wait, but not the call.
-      if (CauseOf(news) != Cause::kUnblocked) {
+      // The call outlasts a busy script, and a change of the member's role.
+      if (has_started && CauseOf(news) == Cause::kBusy) {
+        RETURN_IF_ERROR(port_->Listen(kBusyPause).status());
+      } else if (CauseOf(news) != Cause::kUnblocked) {
         if (news.elements.size() < 2) return ErrorOf(news);
         for (size_t i = 2; i < news.elements.size(); ++i) {
           if (!reply->ParseFromString(news.elements[i].text)) return ErrorOf(news);

@@ -270,6 +270,23 @@ class ActingUserTest(GuardedClusterTest):
         with Connection(self.nodes[0].port) as client, self.assertRaisesRegex(RespError, "NOAUTH"):
             client.call("SERVERADMIN", "CALL", "Status", "", "")
 
+    def test_a_refused_join_leaves_the_keys_of_the_new_node(self):
+        node = self.start(Node(self.settings, self.folder))
+        run([self.settings.cli_binary, "create", node.address])
+        node.call("SET", "key", "value")
+        self.act_as("reader")
+        self.cli("add-node", node.address, "--accept-data-loss", code=REFUSED)
+        self.assertEqual(node.call("GET", "key"), b"value")
+
+    def test_a_hidden_config_keeps_everybody_out_who_lacks_the_secret(self):
+        options = {"cluster-secret": SECRET, "rename-command": "CONFIG HIDDEN"}
+        node = self.start(Node(self.settings, self.folder, options))
+        self.variables = {"SLOTMESH_NODE": node.address}
+        self.cli("config", "set", "timeout", 100, code=REFUSED)
+        with self.assertRaisesRegex(RespError, "NOPERM"):
+            node.call("SERVERADMIN", "CALL", "RotateSecret", "", "")
+        self.cli("nodes", "--secret", SECRET)
+
     def await_event(self, user, text):
         self.act_as("reader")
         wait_until(lambda: any(text in f"{event['text']} {event['cause']}" and event["user"] == user
@@ -308,13 +325,14 @@ class ActingUserTest(GuardedClusterTest):
             finally:
                 tail.kill()
 
-    def test_calls_of_users_are_bounded_and_leave_room_for_an_administrator(self):
+    def test_calls_of_users_are_bounded_and_leave_room_for_others(self):
         follow_the_log = ("SERVERADMIN", "CALL", "Logs", "", b"\x10\x01")
         with contextlib.ExitStack() as stack:
             replies = [stack.enter_context(self.nodes[0].connect()).call(*follow_the_log)
                        for _ in range(33)]
             self.assertEqual(replies[0][0], -1)
             self.assertIn(b"too many", replies[-1][1])
+            self.act_as("reader")
             self.cli("nodes")
         wait_until(lambda: self.nodes[0].call(*follow_the_log)[0] == -1, 30, "the calls have ended")
 

@@ -1,5 +1,6 @@
 #include "node/member/user_calls.h"
 
+#include <algorithm>
 #include <condition_variable>
 #include <mutex>
 #include <optional>
@@ -15,6 +16,14 @@
 
 namespace slotmesh::node {
 
+namespace {
+
+bool ActsAsAdministrator(const Engine& engine, const Client& client) {
+  return client.user == nullptr || IsAdministrator(engine, *client.user);
+}
+
+}  // namespace
+
 // Passes the replies of one RPC from its thread to the engine thread.
 class UserCalls::Call {
  public:
@@ -27,6 +36,7 @@ class UserCalls::Call {
         request_(args[4]),
         caller_{.actor = {std::string(AccessControl::NameOf(client)), client.address},
                 .subcommand = std::string(args[3]),
+                .is_administrator = ActsAsAdministrator(owner.env_.engine, client),
                 .has_gone = [this] { return IsClosed(); },
                 .send = [this](std::string reply) { return Add(std::move(reply)); }} {
     if (!thread_.Start()) result_ = absl::ResourceExhaustedError("the node cannot start a thread");
@@ -34,6 +44,8 @@ class UserCalls::Call {
   ~Call() { Close(); }
   Call(const Call&) = delete;
   Call& operator=(const Call&) = delete;
+
+  std::string_view user() const { return caller_.actor.user; }
 
   // Nobody reads a closed call any more.
   void Close() {
@@ -114,12 +126,27 @@ void ReplyWithoutCall(CommandContext& ctx, const absl::Status& status) {
   ctx.reply().Bulk(ToStd(status.message()));
 }
 
+// `right` is as in "config|get".
+bool IsRenamed(const Engine& engine, std::string_view right) {
+  const std::string_view name = right.substr(0, right.find('|'));
+  return engine.registry.Find(name) != engine.registry.FindOriginal(name);
+}
+
+// Hiding CONFIG keeps the secret from users who may do everything, so they get no substitute.
+bool IsKeptOut(const Engine& engine, const Client& client) {
+  return IsRenamed(engine, "config") && ActsAsAdministrator(engine, client);
+}
+
 // Also records a denial in the ACL LOG.
 absl::Status CheckRights(CommandContext& ctx, const std::vector<std::string>& rights) {
   const AclUser* const user = ctx.client().user.get();
   if (user == nullptr) return absl::OkStatus();
   std::string missing;
   for (const std::string& right : rights) {
+    if (IsRenamed(ctx.engine(), right)) {
+      return absl::PermissionDeniedError(
+          StrCat("rename-command hides ", right, ", so this needs the cluster's secret"));
+    }
     if (HasRight(ctx.engine(), *user, right)) continue;
     ctx.engine().access.Report(
         &ctx.client(), {.denial = AclDenial::kCommand, .object = right, .user = user->name()});
@@ -132,9 +159,15 @@ absl::Status CheckRights(CommandContext& ctx, const std::vector<std::string>& ri
 
 // The rows have Flag::kNoAuth only so that no ACL rule has to name them.
 bool MayCall(CommandContext& ctx) {
-  const bool anonymous = NeedsLogin(ctx.engine(), ctx.client(), /*command=*/nullptr);
-  if (!anonymous && ctx.may_block()) return true;
-  ctx.reply().Error(anonymous ? errors::kNoAuth : "ERR SERVERADMIN needs a client that can wait");
+  if (NeedsLogin(ctx.engine(), ctx.client(), /*command=*/nullptr)) {
+    ctx.reply().Error(errors::kNoAuth);
+  } else if (IsKeptOut(ctx.engine(), ctx.client())) {
+    ctx.reply().Error("NOPERM rename-command hides CONFIG, so an administrator needs the secret");
+  } else if (!ctx.may_block()) {
+    ctx.reply().Error("ERR SERVERADMIN needs a client that can wait");
+  } else {
+    return true;
+  }
   return false;
 }
 
@@ -205,7 +238,8 @@ void UserCalls::Start(CommandContext& ctx, Args args) {
   Tick();
   auto rights = admin::RightsFor(args[2], std::string(args[4]));
   absl::Status allowed = rights.ok() ? CheckRights(ctx, *rights) : rights.status();
-  if (calls_.size() >= kCallsMax)
+  const size_t own = std::ranges::count(calls_, AccessControl::NameOf(ctx.client()), &Call::user);
+  if (calls_.size() >= kCallsMax || own >= kCallsOfOneUserMax)
     allowed.Update(absl::ResourceExhaustedError("too many administrative calls at a time"));
   if (!allowed.ok()) return ReplyWithoutCall(ctx, allowed);
   calls_.push_back(std::make_unique<Call>(*this, ctx.client(), args, *std::move(rights)));

@@ -23,7 +23,8 @@ namespace slotmesh::node {
 class UserCalls {
  public:
   // They do not count for the bus's limit, so that users cannot keep an administrator out.
-  static constexpr size_t kCallsMax = 32;
+  static constexpr size_t kCallsMax = 128;
+  static constexpr size_t kCallsOfOneUserMax = 32;
   static constexpr size_t kUnreadBytesMax = 1 << 20;  // A stream pauses beyond this.
   static constexpr int64_t kWaitMillis = 500;
 

@@ -16,6 +16,11 @@ absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& c
     RETURN_IF_ERROR(CheckCanReplicate(cluster.entry(), address, *replica_of, cli.connect));
     joiner.request.set_replica_of(replica_of->id());
   }
+  // The request names no node yet. Its refusal must come before the node loses its keys.
+  if (accept_data_loss) {
+    absl::Status tried = DryRun().Rehearse(cluster.entry(), joiner.request);
+    if (absl::IsPermissionDenied(tried)) return tried;
+  }
   uint64_t keys = 0;
   const absl::Status ready = PrepareJoiner(address, cli.connect, cluster.status(), accept_data_loss,
                                            cli.dry_run ? &keys : nullptr);

@@ -202,7 +202,8 @@ int Watch(const Invocation& cli, const LiveArguments& args) {
     const int64_t seen_before = seen;
     const absl::Status status = WatchMember(cli, args, &seen);
     if (status.ok()) return kExitOk;
-    if (seen == seen_before || !IsUnreachable(status)) return cli.Fail(status);
+    const bool blocked = IsUnreachable(status) || absl::IsResourceExhausted(status);
+    if (seen == seen_before || !blocked) return cli.Fail(status);
   }
 }
 
