@@ -16,6 +16,9 @@ namespace {
 
 using EditKind = node::SharedEdit::Kind;
 
+// A target keeps a read buffer of about this size for each source, which counts for maxmemory.
+constexpr uint64_t kLinkBufferBytes = 3'000'000;
+
 bool EditsSetting(const node::SharedEdit& edit, std::string_view name) {
   const bool of_setting =
       edit.kind == EditKind::kSetSetting || edit.kind == EditKind::kResetSetting;
@@ -146,6 +149,7 @@ EvictionGuard::Overflows EvictionGuard::ForecastMoves(Plan plan) {
   std::ranges::stable_partition(plan, [](const Move& move) { return move.database.has_value(); });
   std::map<slots::ShardId, NodeMemory> after;
   std::map<slots::ShardId, Overflow> worst;
+  std::set<std::pair<slots::ShardId, slots::ShardId>> links;
   for (const Move& move : plan) {
     if (!move.database.has_value() && move.bytes == 0) continue;
     const NodeMemory& origin = MemoryOfPrimary(move.from);
@@ -160,6 +164,8 @@ EvictionGuard::Overflows EvictionGuard::ForecastMoves(Plan plan) {
     after.try_emplace(move.from, origin).first->second.Remove(pool->first, moved);
     NodeMemory& target = after.try_emplace(move.to, before).first->second;
     target.Add(pool->first, moved);
+    if (links.emplace(move.from, move.to).second)
+      target.used_bytes += std::min(moved.bytes, kLinkBufferBytes);
     const Overflow now = ForecastOverflow(PrimaryAddress(*view_.map, move.to), before, target);
     Overflow& known = worst[move.to];
     if (std::pair(now.bytes, now.refuses_writes) >= std::pair(known.bytes, known.refuses_writes))

@@ -53,21 +53,23 @@ class EvictionGuardTest : public testing::Test {
 };
 
 TEST_F(EvictionGuardTest, AMoveIsJudgedByTheBytesOfItsOwnSlots) {
-  EXPECT_THAT(RefusalOfMove(0, 0), testing::HasSubstr("7000 keys (7.00 MB) on 127.0.0.1:7001"));
+  EXPECT_THAT(RefusalOfMove(0, 0), testing::HasSubstr("10000 keys (10.0 MB) on 127.0.0.1:7001"));
   EXPECT_TRUE(cluster_.moves_.empty());
-  EXPECT_EQ(RefusalOfMove(1, 9000), "");
-  EXPECT_EQ(cluster_.Shard(TestShard(1)).slots.ToString(), "0");
+  // These keys alone would just fit, but not with the buffer that they leave behind.
+  EXPECT_THAT(RefusalOfMove(1, 9000), testing::HasSubstr("about 1000 keys"));
+  EXPECT_EQ(RefusalOfMove(2, 9000), "");
+  EXPECT_EQ(cluster_.Shard(TestShard(1)).slots.ToString(), "0-1");
 }
 
 TEST_F(EvictionGuardTest, SlotsThatCannotBeMeasuredCountAsEquallyLarge) {
   cluster_.silent_about_load_ = TestNode(1);
-  EXPECT_THAT(RefusalOfMove(4096, 8191), testing::HasSubstr("(3.50 MB)"));
+  EXPECT_THAT(RefusalOfMove(4096, 8191), testing::HasSubstr("(6.50 MB)"));
 }
 
 TEST_F(EvictionGuardTest, AnAcceptedLossIsStillReported) {
   environment_.on_evictions = OnEvictions::kWarn;
   EXPECT_EQ(RefusalOfMove(0, 0), "");
-  EXPECT_THAT(reported_, testing::HasSubstr("warning: this change evicts about 7000 keys"));
+  EXPECT_THAT(reported_, testing::HasSubstr("warning: this change evicts about 10000 keys"));
 }
 
 TEST_F(EvictionGuardTest, AResetIsJudgedByTheNodesOwnValues) {

@@ -280,6 +280,7 @@ absl::Status Operations::GiveUpShard(const ClusterView& view, const ShardInfo& s
 
 absl::Status Operations::EmptyShard(const NodeInfo& node, bool accept_data_loss) {
   absl::Status drained;
+  bool has_answered = false;  // The caller has then agreed only to evictions.
   // The second pass handles a primary whose failure only the aborted move has shown.
   for (int pass = 0; pass < 2; ++pass) {
     const absl::StatusOr<ClusterView> view = SettledView();
@@ -287,9 +288,10 @@ absl::Status Operations::EmptyShard(const NodeInfo& node, bool accept_data_loss)
     const ShardInfo* const shard = view->map->ShardOf(node.id);
     if (!IsPrimary(shard, node.id)) return absl::OkStatus();
     const bool unreachable = IsUnreachable(HealthOfPrimary(*view, *shard));
-    if (unreachable && accept_data_loss) return GiveUpShard(*view, *shard);
+    if (unreachable && accept_data_loss && !has_answered) return GiveUpShard(*view, *shard);
     if (shard->slots.empty()) return absl::OkStatus();
     if (pass > 0 && !unreachable) break;
+    has_answered = accept_data_loss && !unreachable && control_.HoldingsOf(node.id).ok();
     drained = DrainShard(shard->id);
     if (!absl::IsAborted(drained)) break;
   }

@@ -25,6 +25,7 @@ class OutageOperations : public testing::Test {
                                      [this](const ProgressReport& report) {
                                        said_ += report.text + "\n";
                                        last_ = report;
+                                       on_report_();
                                      }});
   }
   static std::string NameOf(int node) { return "127.0.0.1:" + std::to_string(6999 + node); }
@@ -42,6 +43,7 @@ class OutageOperations : public testing::Test {
 
   FakeControl control_{TestMapData({"0-4095", "4096-8191", "8192-12287", "12288-16383"})};
   absl::Time now_ = absl::FromUnixSeconds(1'700'000'000);
+  std::function<void()> on_report_ = [] {};
   std::string said_;
   ProgressReport last_;
 };
@@ -89,6 +91,15 @@ TEST_F(OutageOperations, ALivePrimaryIsDrainedEvenIfTheLossIsAccepted) {
   ASSERT_EQ(Run().RemoveNode(NameOf(2), true), absl::OkStatus());
   EXPECT_EQ(control_.moves_.size(), 4096U / kSlotsPerMove);
   EXPECT_EQ(SlotsOf(3).count(), 4096);
+}
+
+TEST_F(OutageOperations, APrimaryThatFailsWhileItIsDrainedIsNotGivenUp) {
+  control_.abort_move_ = 1;
+  on_report_ = [this] {
+    if (!control_.moves_.empty()) Kill(2);
+  };
+  EXPECT_THAT(Message(Run().RemoveNode(NameOf(2), true)), HasSubstr("--accept-data-loss"));
+  EXPECT_EQ(SlotsOf(2).count(), 4096);
 }
 
 TEST_F(OutageOperations, TheLastReachableCopyLeavesOnlyIfTheLossIsAccepted) {
