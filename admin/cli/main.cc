@@ -104,6 +104,8 @@ CliEnvironment MakeEnvironment() {
           .read_hidden_line = ReadHiddenLine,
           .in_terminal = isatty(STDIN_FILENO) != 0,
           .out_terminal = isatty(STDOUT_FILENO) != 0,
+          // An interactive shell gives each typed command its own process group.
+          .in_script = getpgrp() != getpid(),
           .width = TerminalSize().ws_col,
           .height = TerminalSize().ws_row,
           .now = [] { return absl::Now(); },

@@ -20,6 +20,7 @@ struct CliEnvironment {
   std::function<std::string()> read_hidden_line = nullptr;
   bool in_terminal = false;
   bool out_terminal = false;
+  bool in_script = false;  // Another program has started this one, perhaps on its own terminal.
   int width = 80;
   int height = 0;  // Of the terminal. 0 if it is unknown.
   std::function<absl::Time()> now;

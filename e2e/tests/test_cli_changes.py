@@ -14,14 +14,14 @@ from harness.waits import PATIENCE
 
 @slotmesh_only("its command line")
 class ChangingCommandsTest(SharedConfigTest):
-    def answer(self, typed: str, *words: object) -> tuple[int, str]:
+    def answer(self, typed: str, *words: object, in_script: bool = False) -> tuple[int, str]:
         """Runs the tool on a terminal. Its output must fit into the terminal's buffer."""
         keyboard, terminal = pty.openpty()
         self.addCleanup(os.close, keyboard)
         os.write(keyboard, f"{typed}\n".encode())
         done = complete([self.settings.cli_binary, "--node", self.nodes[0].address, *words],
                         stdin=terminal, stdout=terminal, stderr=terminal,
-                        timeout=SECONDS * PATIENCE)
+                        process_group=None if in_script else 0, timeout=SECONDS * PATIENCE)
         os.close(terminal)
         shown = b""
         with contextlib.suppress(OSError):  # A closed terminal ends with EIO.
@@ -54,6 +54,7 @@ class ChangingCommandsTest(SharedConfigTest):
         self.assertIn("moved 5 slots", self.answer("y", *rebalance)[1])
         self.tool("reshard", "--to", second.port, "--slots", 9, "--yes")
         self.assertIn("moved", self.answer("n", *rebalance, "--yes")[1])
+        self.assertIn("owns no slots", self.answer("n", "drain", second.port, in_script=True)[1])
 
     def test_a_login_is_never_taken_as_the_owner_of_a_database(self) -> None:
         self.form(1)

@@ -43,7 +43,7 @@ absl::Status NameNewerOption(const DataMove& move, const absl::Status& status) {
 }  // namespace
 
 bool IsInteractive(const Invocation& cli) {
-  return cli.CheckCanAsk("").ok() && cli.environment.out_terminal;
+  return cli.CheckCanAsk("").ok() && cli.environment.out_terminal && !cli.environment.in_script;
 }
 
 int RunDataMove(const Invocation& cli, const ClusterClient& cluster, const DataMove& move) {
