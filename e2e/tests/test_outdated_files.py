@@ -1,5 +1,9 @@
 """Files of nodes that contradict the cluster's users, passwords or secret."""
 
+import os
+import threading
+from pathlib import Path
+
 from harness.node import Node
 from harness.shared_config import SharedConfigTest
 from harness.suite import slotmesh_only
@@ -17,6 +21,15 @@ class OutdatedFilesTest(SharedConfigTest):
 
     def origin_of(self, name: str) -> str:
         return self.json("config", "get", name)["settings"][0]["origin"]
+
+    def test_an_included_pipe_is_read_once(self) -> None:
+        pipe = Path(self.folder, "pipe")
+        os.mkfifo(pipe)
+        threading.Thread(target=pipe.write_text, args=("timeout 77\n",), daemon=True).start()
+        self.make_node_with_file(self.write("piped.conf", f"include {pipe}\n"))
+        self.form(1)
+        self.tool("users", "set", "app", "off")
+        self.assertEqual(self.values("timeout"), ["77"])
 
     def test_an_edit_of_a_hidden_user_is_named(self) -> None:
         (node,) = self.form(1, options={"aclfile": self.write("acl", "user app on >old +ping\n")})

@@ -1,5 +1,6 @@
 #include "node/cluster/shared/own_files.h"
 
+#include <glob.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -8,8 +9,10 @@
 
 #include "node/acl/users.h"
 #include "node/acl/users_text.h"
+#include "node/resp/split_args.h"
 #include "slots/base/strings.h"
 #include "slots/base/text_file.h"
+#include "slots/base/text_lines.h"
 
 namespace slotmesh::node {
 namespace {
@@ -28,6 +31,24 @@ std::optional<std::string> ReadRegularFile(const std::string& path) {
   return text.ok() ? std::optional(*std::move(text)) : std::nullopt;
 }
 
+// True if the file, and all that it includes, can be read again.
+bool IncludesNoPipe(const std::string& path, int depth) {
+  const std::optional<std::string> text = ReadRegularFile(path);
+  if (!text.has_value() || depth > ConfigStore::kIncludeDepthMax) return false;
+  for (const std::string_view line : TextLines(*text)) {
+    const auto words = SplitArgs(line).value_or(std::vector<std::string>());
+    if (words.size() != 2 || !EqualsIgnoreCase(words[0], "include")) continue;
+    glob_t found{};
+    if (glob(words[1].c_str(), 0, nullptr, &found) != 0) continue;
+    const bool regular =
+        std::all_of(found.gl_pathv, found.gl_pathv + found.gl_pathc,
+                    [&](const char* one) { return IncludesNoPipe(one, depth + 1); });
+    globfree(&found);
+    if (!regular) return false;
+  }
+  return true;
+}
+
 }  // namespace
 
 OwnFiles::OwnFiles(const ConfigStore& settings, const AclEnvironment& environment)
@@ -38,7 +59,7 @@ OwnFiles::OwnFiles(const ConfigStore& settings, const AclEnvironment& environmen
       file_at_start_(ReadConfigFile(settings.file())) {}
 
 std::optional<OwnFiles::Lines> OwnFiles::ReadConfigFile(const std::string& path) {
-  if (!StatRegularFile(path).has_value()) return std::nullopt;
+  if (!IncludesNoPipe(path, /*depth=*/0)) return std::nullopt;
   ConfigStore store;
   if (!store.LoadFile(path).ok()) return std::nullopt;
   const Config& config = store.config();
