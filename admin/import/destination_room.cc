@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "admin/import/evictions.h"
 #include "admin/resp/backup_calls.h"
 #include "slots/database_text.h"
 
@@ -67,6 +68,12 @@ bool DestinationRoom::MayEvict(const std::set<int>& databases) {
 
 bool DestinationRoom::EvictsAnyway() const {
   return std::ranges::any_of(receivers_, [](const auto& one) { return one.second.evicts_anyway; });
+}
+
+// Behind a single port, the evicted keys may be a neighbour's.
+absl::Status DestinationRoom::CheckOutcome(uint64_t copied, uint64_t evicted) const {
+  if (single_port_ || EvictsAnyway() || evicted <= copied / 100) return absl::OkStatus();
+  return absl::ResourceExhaustedError("all keys were written, but " + DescribeEvictions(evicted));
 }
 
 std::string DestinationRoom::Forecast() const {

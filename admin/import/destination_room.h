@@ -39,6 +39,8 @@ class DestinationRoom {
   bool EvictsAnyway() const;
   // As DescribeEvictedKeys().
   std::string Forecast() const;
+  // Fails if a finished copy of `copied` keys has evicted over 1% as many, against the forecast.
+  absl::Status CheckOutcome(uint64_t copied, uint64_t evicted) const;
 
  private:
   CopyReceiver& ReceiverOf(const CopySide::Part& part);

@@ -89,6 +89,7 @@ const NodeMemory& EvictionGuard::MemoryOf(const slots::NodeId& node) {
   if (const auto known = measured_.find(node); known != measured_.end()) return known->second;
   const DataSizes sizes = AskOrAssumeSizes(node);
   NodeMemory memory{sizes.counted_bytes, sizes.limit, sizes.own_limit};
+  memory.backlog_room_bytes = sizes.backlog_room_bytes;
   memory.pools[NodeMemory::kHashSlots] = {sizes.hash_slot_keys, sizes.hash_slot_expiring_keys,
                                           std::min(sizes.hash_slot_bytes, sizes.counted_bytes)};
   for (const DatabaseSize& size : sizes.databases) {

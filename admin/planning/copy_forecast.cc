@@ -46,6 +46,11 @@ CopyReceiver CopyReceiver::OfInfo(std::string name, const InfoFields& info,
   NodeMemory node{used - std::min(used, InfoNumber(info, "mem_not_counted_for_evict")),
                   {InfoNumber(info, "maxmemory"), InfoField(info, "maxmemory_policy")}};
   node.pools[NodeMemory::kHashSlots] = KeysOfInfo(info, database);
+  // A single port may report a database's own limit, for which the backlog does not count.
+  if (!database.has_value() && InfoNumber(info, "repl_backlog_active") == 1) {
+    const uint64_t size = InfoNumber(info, "repl_backlog_size");
+    node.backlog_room_bytes = size - std::min(size, InfoNumber(info, "repl_backlog_histlen"));
+  }
   const uint64_t limit = node.limit.maxmemory;
   const bool full = limit > 0 && node.used_bytes >= limit / 100 * kFullCachePercent;
   return {std::move(name), std::move(node), full && InfoNumber(info, "evicted_keys") > 0};

@@ -85,7 +85,9 @@ void NodeMemory::Add(slots::Slot pool, const KeyPool& keys) {
   KeyPool& own = pools[pool];
   own = {own.keys + keys.keys, own.expiring_keys + keys.expiring_keys, own.bytes + keys.bytes,
          keys.limit};
-  used_bytes += keys.bytes;
+  const uint64_t logged = std::min(backlog_room_bytes, keys.bytes);
+  backlog_room_bytes -= logged;
+  used_bytes += keys.bytes + logged;
 }
 
 void NodeMemory::Remove(slots::Slot pool, const KeyPool& keys) {

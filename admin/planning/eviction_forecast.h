@@ -38,6 +38,7 @@ struct NodeMemory {
   slots::DatabaseLimit limit;
   slots::DatabaseLimit own_limit = {};        // Applies if the cluster sets none.
   std::map<slots::Slot, KeyPool> pools = {};  // By whole slot, or kHashSlots.
+  uint64_t backlog_room_bytes = 0;            // Arriving keys also fill the replication backlog.
 };
 
 // The harm that a change does to one node.

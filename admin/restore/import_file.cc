@@ -67,6 +67,7 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   if (done.ok()) done = batches.Flush();
   if (!done.ok()) return done;
   counts.evicted = evictions.Poll(*destination, databases);
+  if (!options.accept_data_loss) RETURN_IF_ERROR(room.CheckOutcome(counts.copied, counts.evicted));
   destination->Refresh(/*probes=*/false).IgnoreError();
   counts.replica_warnings = AwaitReplicas(*destination, databases, {cluster.now, cluster.sleep});
   return counts;

@@ -75,6 +75,7 @@ class Restorer {
   std::vector<slots::UserNamespace> namespaces_;
   LibraryTexts libraries_;
   ConfigPlan config_;
+  uint64_t evicted_ = 0;
   RestoreReport report_;
 };
 
@@ -245,6 +246,7 @@ void Restorer::WarnOfEvictions(const std::map<std::string, uint64_t>& before) {
   for (const auto& [primary, now] : target_.CountEvictions()) {
     const auto then = before.find(primary);
     if (then == before.end() || now <= then->second) continue;
+    evicted_ += now - then->second;
     report_.warnings.push_back(absl::StrCat(primary, " has reached its memory limit, and evicted ",
                                             Counted(now - then->second, "key"),
                                             " meanwhile. Restored keys may be among them."));
@@ -297,7 +299,8 @@ absl::Status Restorer::Write(KeyBatches::GoOn go_on) {
                 [&](const std::string& name) { return !settings.contains(name); });
   status = ApplyRequirements(report_.required_modules, target_);
   status.Update(ApplyConfig(config_.changes, target_, &report_.warnings));
-  if (status.ok()) return status;
+  if (status.ok())
+    return room_.CheckOutcome(report_.restored, options_.accept_data_loss ? 0 : evicted_);
   constexpr char kPartly[] = "the keys are restored, but not all users and settings: ";
   return CausedBy(status, absl::FailedPreconditionError(absl::StrCat(kPartly, status.message())));
 }

@@ -45,6 +45,7 @@ absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeIn
                   .hash_slot_keys = reply->hash_slot_keys(),
                   .hash_slot_expiring_keys = reply->hash_slot_expiring_keys(),
                   .counted_bytes = reply->counted_bytes(),
+                  .backlog_room_bytes = reply->backlog_room_bytes(),
                   .limit = {reply->limit().maxmemory(), reply->limit().policy()},
                   .own_limit = {reply->own_limit().maxmemory(), reply->own_limit().policy()}};
   for (const wire::DatabaseSize& database : reply->databases()) {

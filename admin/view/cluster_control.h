@@ -49,6 +49,7 @@ struct DataSizes {
   uint64_t hash_slot_keys = 0;
   uint64_t hash_slot_expiring_keys = 0;
   uint64_t counted_bytes = 0;           // The memory that counts against maxmemory.
+  uint64_t backlog_room_bytes = 0;      // By which writes would still grow the replication backlog.
   slots::DatabaseLimit limit = {};      // maxmemory and maxmemory-policy.
   slots::DatabaseLimit own_limit = {};  // The same without the cluster's shared settings.
 };

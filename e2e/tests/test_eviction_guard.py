@@ -89,6 +89,19 @@ class EvictionGuardTest(SharedConfigTest):
             self.assertNotRegex(self.tool(*words.split()), "evict")
         self.assertEqual(fresh.info("stats")["evicted_keys"], "0")
 
+    def test_the_backlog_that_arriving_keys_fill_counts_too(self) -> None:
+        primary, replica = self.form(2, 1, {**CACHE, "repl-backlog-size": "20mb"})
+        source = Node(self.settings, self.folder, {"appendonly": "no"}, cluster=False)
+        self.addCleanup(source.release)
+        source.start()
+        with source.connect() as connection:
+            connection.pipeline([*(("SET", i, VALUE) for i in range(4500)), ("SAVE",)])
+        wait_until(lambda: replica.call("ROLE")[3] == b"connected", SECONDS, "it replicates")
+        self.refused_keys("restore", f"{source.folder}/dump.rdb", on=primary)
+        self.tool("config", "set", "repl-backlog-size", "64kb")
+        self.tool("restore", f"{source.folder}/dump.rdb")
+        self.assertEqual((primary.call("DBSIZE"), self.evicted()), (4500, 0))
+
     def test_a_whole_database_is_guarded_by_its_own_limit_and_that_of_its_new_node(self) -> None:
         first, second = self.form(2, options=CACHE)
         assert isinstance(first, SinglePortNode)

@@ -321,8 +321,9 @@ absl::StatusOr<admin::DataSizes> Admin::SizesOf(const slots::NodeId& node) {
   const auto other = FindOther(node);
   if (!other.ok()) return other.status();
   if (other->has_value()) return admin::AskSizes(deps_.auth, **other);
-  return OnEngine<admin::DataSizes>(
-      [this](ClusterState&) { return MeasureData(env_.engine, env_.settings); });
+  return OnEngine<admin::DataSizes>([this](ClusterState&) {
+    return MeasureData(env_.engine, env_.settings, env_.replication.replicas());
+  });
 }
 
 absl::Status Admin::GiveUpShard(const slots::NodeId& primary, absl::Duration timeout) {

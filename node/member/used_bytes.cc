@@ -34,7 +34,8 @@ std::optional<uint64_t> UsedBytesOf(const Engine& engine, const ClusterState& st
   return report->memory_bytes;
 }
 
-admin::DataSizes MeasureData(const Engine& engine, const ConfigStore& settings) {
+admin::DataSizes MeasureData(const Engine& engine, const ConfigStore& settings,
+                             const Replicas& replicas) {
   const Keyspace& keyspace = engine.keyspace;
   const uint64_t ordinary_keys = keyspace.ordinary_size();
   admin::DataSizes sizes{.hash_slot_keys = ordinary_keys,
@@ -42,6 +43,9 @@ admin::DataSizes MeasureData(const Engine& engine, const ConfigStore& settings) 
                          .limit = {engine.config.maxmemory, settings.Value("maxmemory-policy")},
                          .own_limit = {ParseMemory(settings.OwnValue("maxmemory")).value_or(0),
                                        settings.OwnValue("maxmemory-policy")}};
+  const uint64_t backlog_max = replicas.streaming() ? engine.config.repl_backlog_size : 0;
+  sizes.backlog_room_bytes =
+      backlog_max - std::min<uint64_t>(backlog_max, replicas.backlog().size());
   for (const int index : keyspace.indexes()) {
     const Database& database = keyspace.database(index);
     if (database.size() == 0) continue;

@@ -11,6 +11,7 @@
 #include "node/cluster/serving/cluster_state.h"
 #include "node/config/config_store.h"
 #include "node/engine/engine.h"
+#include "node/replication/replicas.h"
 #include "slots/ids.h"
 
 namespace slotmesh::node {
@@ -20,7 +21,8 @@ std::optional<uint64_t> UsedBytesOf(const Engine& engine, const ClusterState& st
                                     const slots::NodeId& member);
 
 // The bytes of hash slots are extrapolated from a sample. Unchanged data gives the same result.
-admin::DataSizes MeasureData(const Engine& engine, const ConfigStore& settings);
+admin::DataSizes MeasureData(const Engine& engine, const ConfigStore& settings,
+                             const Replicas& replicas);
 
 }  // namespace slotmesh::node
 
