@@ -157,7 +157,8 @@ absl::Status WaitForAnswer(const DevNode& node, const std::vector<std::string>& 
 // development cluster it goes on without them.
 absl::Status GoOnEmpty(const std::vector<DevNode>& nodes, const CliEnvironment& environment) {
   for (const DevNode& node : nodes) {
-    auto session = ConnectTo(node.address(), {.login = node.login}, environment);
+    auto session =
+        ConnectTo(node.address(), {.login = node.login, .subcommand = "dev up"}, environment);
     if (!session.ok()) return session.status();
     const absl::Status accepted =
         session->client->Call<wire::AcceptEmptyReply>(wire::AcceptEmptyRequest()).status();
@@ -170,7 +171,8 @@ absl::Status GoOnEmpty(const std::vector<DevNode>& nodes, const CliEnvironment& 
 // again what the cluster has decided.
 absl::Status FormIfNeeded(const std::vector<DevNode>& nodes, int replicas, bool began_before,
                           const CliEnvironment& environment) {
-  auto session = ConnectTo(nodes[0].address(), {.login = nodes[0].login}, environment);
+  auto session =
+      ConnectTo(nodes[0].address(), {.login = nodes[0].login, .subcommand = "dev up"}, environment);
   if (!session.ok()) return session.status();
   const absl::Time end = environment.now() + (began_before ? kRecallMax : absl::ZeroDuration());
   for (;;) {

@@ -84,6 +84,10 @@ int Invocation::Fail(const absl::Status& status) const {
              (cause == Cause::kCertificateUntrusted || cause == Cause::kCertificateExpired)) {
     if (code == kExitUnreachable) code = kExitRefused;
     advice = "Check that --tls-ca names the authority of the node's certificate.";
+  } else if (advice.empty() && absl::IsDeadlineExceeded(status)) {
+    advice =
+        "The node may be stalled, or lack a majority, which slotmesh check shows. A requested "
+        "change may still take effect.";
   } else if (advice.empty() && IsUnreachable(status)) {
     advice =
         "Check that the node runs and is reachable. slotmesh check shows what the members see.";

@@ -76,7 +76,8 @@ void CheckCredentials(const ClusterView& view, Findings* out) {
                   .consequence = "The two sides treat each other as failed.",
                   .advice =
                       "Give all members the same cluster-secret, and certificates that all of them "
-                      "trust. Their clocks must agree within two minutes."});
+                      "trust. Their clocks must agree within two minutes. A node that has started "
+                      "with an empty directory needs slotmesh add-node."});
 }
 
 void CheckSplit(const ClusterView& view, Findings* out) {

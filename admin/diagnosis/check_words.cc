@@ -37,7 +37,9 @@ std::string Addresses(const ClusterView& view, const std::vector<slots::NodeId>&
 
 std::string Unserved(const ClusterView& view, const slots::SlotSet& slots) {
   return view.ok ? StrCat("Requests for ", NameOwned(view, slots), " fail.")
-                 : StrCat("No node serves ", NameOwned(view, slots), ". Clients get CLUSTERDOWN.");
+                 : StrCat("No node serves ", NameOwned(view, slots),
+                          ". Clients get CLUSTERDOWN for all slots, unless "
+                          "cluster-require-full-coverage is no.");
 }
 
 std::string Slotmesh(const ClusterView& view, std::string_view words) {

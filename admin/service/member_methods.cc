@@ -124,6 +124,7 @@ absl::Status OnRebalance(RunningCall& call, const wire::RebalanceRequest& reques
 absl::Status OnRebalanceByLoad(RunningCall& call, const wire::RebalanceByLoadRequest& request) {
   call.dry_run |= request.options().dry_run();
   const bool by_cpu = request.by() == wire::RebalanceByLoadRequest::CPU;
+  if (!by_cpu) call.arguments.insert(0, " by=MEMORY");  // Protobuf omits the default.
   const double percent = request.options().threshold_percent();
   const auto rebalance = [&](Operations& operations) {
     return operations.RebalanceByLoad(
@@ -230,7 +231,8 @@ constexpr AdminMethod kMemberMethods[] = {
     {"AcceptEmpty", kAdministratorRights, Typed<OnAcceptEmpty>, "accept-empty"},
     {"RecoverQuorum", kAdministratorRights, Typed<OnRecoverQuorum>, "recover-quorum"},
     {"Restart", "shutdown", Typed<OnRestart>, "restart"},
-    {"CheckRestart", "shutdown", Typed<OnCheckRestart>},
+    // A rolling restart begins with this check, and must not fail for a right halfway.
+    {"CheckRestart", "shutdown cluster|failover", Typed<OnCheckRestart>},
     {"AnnounceStop", "shutdown", Typed<OnAnnounceStop>},
     {"Unblock", kAdministratorRights, Typed<OnUnblock>, "unblock"},
     // The events of these three have the declared size as their cause.

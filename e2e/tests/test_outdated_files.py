@@ -31,6 +31,13 @@ class OutdatedFilesTest(SharedConfigTest):
         self.tool("users", "set", "app", "off")
         self.assertEqual(self.values("timeout"), ["77"])
 
+    def test_a_retired_masterauth_is_named(self) -> None:
+        self.form(1, options={"masteruser": "replica", "masterauth": "old"})
+        self.tool("users", "set", "replica", "on", ">old", ">new", "+psync", "+replconf", "+ping")
+        self.tool("config", "set", "masterauth", "new")
+        self.tool("users", "set", "replica", "<old")
+        self.await_findings({"retired-secret"})
+
     def test_an_edit_of_a_hidden_user_is_named(self) -> None:
         (node,) = self.form(1, options={"aclfile": self.write("acl", "user app on >old +ping\n")})
         self.assertIn("no longer count for the user 'app'",

@@ -305,6 +305,17 @@ class ActingUserTest(GuardedClusterTest):
         self.await_event("operator", f"slotmesh reshard to={replica.address} slots=3")
         self.await_event("operator", "slotmesh rolling-restart")
 
+    def test_erasing_the_acl_log_and_killing_clients_are_events(self):
+        for words in ("ACL LOG RESET", "CLIENT KILL USER app"):
+            self.nodes[0].call(*words.split())
+            self.await_event("default", words)
+
+    def test_a_rolling_restart_checks_all_its_rights_first(self):
+        self.cli("users", "set", "stopper", "on", ">pw", "+info", "+cluster|nodes", "+shutdown")
+        self.act_as("stopper")
+        self.assertRegex(self.cli("rolling-restart", "--allow-gaps", code=REFUSED).stderr,
+                         r"nothing was restarted.*\+cluster\|failover")
+
     def test_the_secret_is_the_way_back_in(self):
         self.cli("users", "set", "first", "off")
         self.await_event("admin", "first")

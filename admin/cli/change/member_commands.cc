@@ -240,8 +240,8 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
         absl::FailedPreconditionError(absl::StrCat(name, " has no replica that could take over")));
   }
   if (!args.promote && !args.step_down && !cli.dry_run) {
-    cli.ForText().out(absl::StrCat(name, is_primary ? " steps down" : " is promoted", ". Without ",
-                                   is_primary ? "--step-down" : "--promote",
+    cli.ForText().out(absl::StrCat(name, is_primary ? " is to step down" : " is to be promoted",
+                                   ". Without ", is_primary ? "--step-down" : "--promote",
                                    ", repeating this command reverses that.\n"));
   }
   cli.ForText().out(ModuleWarnings(*cluster, next->shard()));

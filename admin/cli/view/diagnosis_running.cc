@@ -84,10 +84,10 @@ void Withdraw(const NodeRefs& running, wire::Finding* finding) {
   if (finding->command().empty()) return;
   finding->clear_command();
   finding->clear_safe_step();
-  finding->set_advice(StrCat(AddressList(running),
-                             running.size() == 1 ? " still runs" : " still run",
-                             ", so nothing is lost yet. Reconnect the members, and give up no "
-                             "data and no vote."));
+  finding->set_advice(
+      StrCat(AddressList(running), running.size() == 1 ? " still runs" : " still run",
+             ", so nothing is lost yet. Reconnect the members, and give up no "
+             "data and no vote, unless a node has started with an empty directory."));
 }
 
 void AddCutOff(const Survey& survey, const NodeRefs& cut_off, wire::ClusterStatus* status) {

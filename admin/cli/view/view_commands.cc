@@ -136,7 +136,9 @@ std::string UnblockedText(const wire::UnblockReply& done) {
     absl::StrAppend(&text, "maxclients is now ", done.maxclients(),
                     ". To keep that after a restart, change the configuration file.\n");
   }
-  return text.empty() ? "The node is not busy, paused or at maxclients.\n" : text;
+  return text.empty() ? "The node is not busy, paused or at maxclients. For another, run: slotmesh "
+                        "unblock MEMBER\n"
+                      : text;
 }
 
 struct UnblockArguments {

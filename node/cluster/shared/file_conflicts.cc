@@ -52,4 +52,15 @@ FileConflicts FindFileConflicts(std::string_view secret, std::span<const AclUser
   return found;
 }
 
+void CheckPrimaryAuth(std::string_view primaryauth, const Config& config,
+                      const AccessControl& access, FileConflicts* found) {
+  const auto user =
+      access.users().Find(config.primaryuser.empty() ? kDefaultUserName : config.primaryuser);
+  if (primaryauth.empty() || primaryauth == config.primaryauth || user == nullptr ||
+      !access.IsShared(user->name()) || user->Accepts(primaryauth))
+    return;
+  found->retired = true;
+  found->descriptions.emplace_back("the masterauth of its files: the cluster refuses it");
+}
+
 }  // namespace slotmesh::node

@@ -13,6 +13,7 @@
 
 #include "node/acl/user.h"
 #include "node/cluster/link/rotated_secret.h"
+#include "node/config/config.h"
 #include "node/engine/access_control.h"
 
 namespace slotmesh::node {
@@ -30,6 +31,11 @@ struct FileConflicts {
 // `secret` and `users` are those of the files. `rotated` and `access` are in force.
 FileConflicts FindFileConflicts(std::string_view secret, std::span<const AclUser> users,
                                 const RotatedSecret& rotated, const AccessControl& access);
+
+// Adds the `primaryauth` of the files to *found if the cluster has replaced it, and the replicas'
+// user refuses it.
+void CheckPrimaryAuth(std::string_view primaryauth, const Config& config,
+                      const AccessControl& access, FileConflicts* found);
 
 }  // namespace slotmesh::node
 

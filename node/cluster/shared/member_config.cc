@@ -78,6 +78,7 @@ void MemberConfig::InspectFiles(int64_t now_ns) {
   const FileConflicts before = std::exchange(
       conflicts_,
       FindFileConflicts(files_->secret(), files_->users(), rotated, deps_.engine.access));
+  CheckPrimaryAuth(files_->primaryauth(), deps_.engine.config, deps_.engine.access, &conflicts_);
   for (const std::string& conflict : conflicts_.descriptions) {
     if (std::ranges::count(before.descriptions, conflict) > 0) continue;
     deps_.log.Warning(StrCat("This node has not applied ", conflict,

@@ -55,7 +55,7 @@ OwnFiles::OwnFiles(const ConfigStore& settings, const AclEnvironment& environmen
     : settings_(settings),
       environment_(environment),
       at_start_{settings.config().cluster_secret, settings.OwnValue("requirepass"),
-                settings.config().user},
+                settings.config().user, settings.OwnValue("primaryauth")},
       file_at_start_(ReadConfigFile(settings.file())) {}
 
 std::optional<OwnFiles::Lines> OwnFiles::ReadConfigFile(const std::string& path) {
@@ -63,7 +63,7 @@ std::optional<OwnFiles::Lines> OwnFiles::ReadConfigFile(const std::string& path)
   ConfigStore store;
   if (!store.LoadFile(path).ok()) return std::nullopt;
   const Config& config = store.config();
-  return Lines{config.cluster_secret, config.requirepass, config.user};
+  return Lines{config.cluster_secret, config.requirepass, config.user, config.primaryauth};
 }
 
 void OwnFiles::BeginRead() {
@@ -90,6 +90,7 @@ bool OwnFiles::RefreshLines(std::optional<Lines> read) {
     if (now.secret == file_at_start_->secret) now.secret = file_->secret;
     if (now.password == file_at_start_->password) now.password = file_->password;
     if (now.users == file_at_start_->users) now.users = file_->users;
+    if (now.primaryauth == file_at_start_->primaryauth) now.primaryauth = file_->primaryauth;
   }
   return std::exchange(lines_, now) != now;
 }

@@ -23,10 +23,11 @@ class OwnFiles {
 
   // Starts to read the files, unless the last read is still running or has not been taken up.
   void BeginRead();
-  // Takes up a finished read. Returns true if secret() or users() may have changed. Both are empty
+  // Takes up a finished read. Returns true if the values below may have changed. They are empty
   // until then.
   bool Refresh();
   const std::string& secret() const { return lines_.secret; }
+  const std::string& primaryauth() const { return lines_.primaryauth; }
   const std::vector<AclUser>& users() const { return users_; }
 
  private:
@@ -34,6 +35,7 @@ class OwnFiles {
     std::string secret;
     std::string password;
     std::vector<std::vector<std::string>> users;
+    std::string primaryauth;
     friend bool operator==(const Lines&, const Lines&) = default;
   };
 

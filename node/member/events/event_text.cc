@@ -26,7 +26,8 @@ constexpr std::pair<std::string_view, AuditedWords> kAuditedWords[] = {
     {"function|delete", AuditedWords::kFirst}, {"function|load", AuditedWords::kLibrary},
     {"module|", AuditedWords::kFirst},         {"sflush", AuditedWords::kAll},
     {"shutdown", AuditedWords::kAll},          {"swapdb", AuditedWords::kAll},
-    {"trimslots", AuditedWords::kAll}};
+    {"trimslots", AuditedWords::kAll},         {"acl|log", AuditedWords::kAll},
+    {"client|kill", AuditedWords::kAll}};
 
 AuditedWords AuditedWordsOf(std::string_view full_name) {
   for (const auto& [prefix, shown] : kAuditedWords) {
@@ -77,6 +78,7 @@ std::optional<AuditedRequest> DescribeAuditedCommand(std::string_view full_name,
   const Args words = args.subspan(full_name.find('|') == std::string_view::npos ? 1 : 2);
   const std::string_view first = words.empty() ? "" : words[0];
   if (full_name == "cluster|migration" && EqualsIgnoreCase(first, "status")) return std::nullopt;
+  if (full_name == "acl|log" && !EqualsIgnoreCase(first, "reset")) return std::nullopt;
   std::string command = absl::AsciiStrToUpper(ToAbsl(full_name));
   std::ranges::replace(command, '|', ' ');
   return AuditedRequest{
