@@ -75,7 +75,9 @@ TEST_F(BusAccessTest, OtherUsersPasswordsOpenNothing) {
   const auto asker = Make("masterauth secret\n", "default", {"nopass"});
   EXPECT_FALSE(Accepts(*Make("", "reader", {"on", ">secret", "~*", "+@read"}), Prove(*asker)));
   EXPECT_FALSE(Accepts(*Make("", "gone", {"off", ">secret", "+@all"}), Prove(*asker)));
-  EXPECT_TRUE(Accepts(*Make("", "admin", {"on", ">secret", "+config|get"}), Prove(*asker)));
+  EXPECT_FALSE(Accepts(*Make("", "admin", {"on", ">secret", "+config|get"}), Prove(*asker)));
+  EXPECT_TRUE(
+      Accepts(*Make("", "admin", {"on", ">secret", "+config|get", "+acl|setuser"}), Prove(*asker)));
 }
 
 TEST_F(BusAccessTest, ProofsHoldForAWhile) {
