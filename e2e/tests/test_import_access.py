@@ -7,7 +7,6 @@ from harness.process import attempt
 from harness.single_port import SinglePortTest
 from harness.tls import Certificates, TlsNode
 
-EXIT_USAGE = 2
 EXIT_UNREACHABLE = 3
 EXIT_NOT_LET_IN = 4
 ROLES = {"import": "source", "export": "target"}
@@ -65,7 +64,8 @@ class CopyAccessTest(SinglePortTest):
             for command, role in ROLES.items():
                 tls, ca = f"--{role}-tls", f"--{role}-tls-ca"
                 self.expect(EXIT_UNREACHABLE, f"give {tls} and {ca}", command, other)
-                self.expect(EXIT_USAGE, f"{tls} needs {ca}", command, other, tls)
+                # The system's CAs have not issued this certificate.
+                self.expect(EXIT_UNREACHABLE, f"Check {ca}", command, other, tls)
                 self.expect(0, "", command, other, tls, ca, files.ca)
 
     def test_a_server_that_is_down(self):

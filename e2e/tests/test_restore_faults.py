@@ -129,6 +129,7 @@ class RestoreFaultTest(BackupTest):
         [warning] = self.restore(node, *again, "--accept-data-loss")["warnings"]
         self.assertRegex(warning, rf"{node.address} .* evicted \d+ keys")
         # A cache that evicts anyway takes a few keys without consent.
-        node.call("DEL", *(f"key:{i}" for i in range(10)))
+        for i in range(10):
+            node.call("DEL", f"key:{i}")
         node.call("CONFIG", "SET", "maxmemory", int(node.info("memory")["used_memory"]) - 200_000)
         self.assertEqual(self.restore(node, "--match", "key:?")["restored"], 10)

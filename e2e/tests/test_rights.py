@@ -83,7 +83,7 @@ CHANGING = {
     "database move": (ADMINISTRATOR, "1 --to {primary}"),
     "database set": (ADMINISTRATOR, "1 --maxmemory 1gb"),
     "database delete": (ADMINISTRATOR, "1"),
-    "database share": (ADMINISTRATOR, "--owner app"),
+    "database share": (ADMINISTRATOR, "--owner tenant"),
     "backup start": (ADMINISTRATOR, "--to {folder}/backups"),
     "backup base": (ADMINISTRATOR, ""),
     "backup stop": (ADMINISTRATOR, ""),
@@ -91,7 +91,7 @@ CHANGING = {
     "modules release": (ADMINISTRATOR, "values"),
     "users set": (ADMINISTRATOR, "x on >pw +@all"),
     "users delete": (ADMINISTRATOR, "watch"),
-    "users reset": (ADMINISTRATOR, "watch"),
+    "users reset": (ADMINISTRATOR, "tenant"),
     "users import": (ADMINISTRATOR, "{folder}/new.acl"),
     "config set": (ADMINISTRATOR, "timeout 100"),
     "config reset": (ADMINISTRATOR, "timeout"),
@@ -208,8 +208,13 @@ class RightsTest(GuardedClusterTest):
         self.addCleanup(self.cli, "functions", "delete", "one", "--yes")
         self.cli("database", "create", 1)
         self.addCleanup(self.cli, "database", "delete", 1, "--yes")
+        self.cli("users", "set", "tenant", "off")
+        self.cli("database", "create", 0, "--owner", "tenant", "--isolated")
+        self.addCleanup(self.cli, "database", "delete", 0, "--owner", "tenant", "--yes")
         before = self.state()
         for (command, (allowed, words)), user in product(CHANGING.items(), sorted(ANYBODY)):
+            if (command, user) == ("pod-stop", "admin"):
+                continue  # It has no dry run, so it comes last.
             with self.subTest(command=command, user=user):
                 option = "--dry-run" if user in allowed else "--yes"
                 code, output = self.attempt(user, f"{command} {option} {words.format(**names)}")
@@ -222,6 +227,9 @@ class RightsTest(GuardedClusterTest):
                 else:
                     self.assertEqual(code, REFUSED, output)
         self.assertEqual(self.state(), before)
+        code, output = self.attempt("admin", "pod-stop " + CHANGING["pod-stop"][1].format(**names))
+        self.assertEqual(code, 0, output)
+        Cluster.of(self.settings, self.nodes).wait_healthy()
 
     def test_a_reader_can_start_only_the_rpcs_that_read(self):
         rpcs = re.findall(r"rpc (\w+)\(", Path(ROOT, "admin/rpc/admin.proto").read_text())
@@ -279,8 +287,9 @@ class ActingUserTest(GuardedClusterTest):
         self.assertEqual(node.call("GET", "key"), b"value")
 
     def test_a_hidden_config_keeps_everybody_out_who_lacks_the_secret(self):
-        options = {"cluster-secret": SECRET, "rename-command": "CONFIG HIDDEN"}
-        node = self.start(Node(self.settings, self.folder, options))
+        file = Path(self.folder, "hidden.conf")
+        file.write_text(f"cluster-secret {SECRET}\nrename-command CONFIG HIDDEN\n")
+        node = self.start(Node(self.settings, self.folder, {"include": file}))
         self.variables = {"SLOTMESH_NODE": node.address}
         self.cli("config", "set", "timeout", 100, code=REFUSED)
         with self.assertRaisesRegex(RespError, "NOPERM"):

@@ -32,13 +32,30 @@ constexpr CommandSpec kConfig[] = {{
     .subcommands = kGet,
 }};
 
+constexpr CommandSpec kSetUser[] = {{
+    .name = "setuser",
+    .handler = &Nothing,
+    .arity = Arity::AtLeast(3),
+    .group = "server",
+    .since = "1.0.0",
+    .summary = "Changes something.",
+}};
+constexpr CommandSpec kAcl[] = {{
+    .name = "acl",
+    .arity = Arity::AtLeast(2),
+    .group = "server",
+    .since = "1.0.0",
+    .summary = "Holds something.",
+    .subcommands = kSetUser,
+}};
+
 class BusAccessTest : public testing::Test {
  protected:
   // A node with that configuration, whose user `name` has these rules.
   std::unique_ptr<TestEngine> Make(const std::string& config, std::string_view name,
                                    const std::vector<std::string_view>& rules) {
     auto engine = std::make_unique<TestEngine>(
-        TestEngine::Options{.families = {{.rows = kConfig}}, .config = config});
+        TestEngine::Options{.families = {{.rows = kConfig}, {.rows = kAcl}}, .config = config});
     EXPECT_TRUE(engine->engine().access.SetUser(name, rules).ok());
     return engine;
   }

@@ -12,7 +12,7 @@ _NAMES_BY_REASON = {
         cluster|staged command|list debug function|dump hotkeys|get hotkeys|reset hotkeys|start
         hotkeys|stop latency|doctor latency|graph latency|history memory|doctor memory|malloc-stats
         pfdebug pfselftest script|debug script|show serverlog serverload|clients serverload|countall
-        serverload|eventlog
+        serveradmin|call serveradmin|next serveradmin|whoami serverload|eventlog
         serverload|events serverload|hotkeys serverload|keys serverload|now serverload|slots""",
     "An operator or a deployment sends it occasionally, to change the server.": """
         acl|deluser acl|load acl|save acl|setuser client|import-source client|kill client|pause
