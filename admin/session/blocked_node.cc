@@ -145,6 +145,7 @@ absl::StatusOr<Session> ConnectEvenIfBlocked(const std::string& name, bool any_m
   if (refuses) return WithAdvice(obstacle, kFallbackAdvice);
   absl::StatusOr<Session> session = connect_directly();  // The node may only be slow.
   if (!IsUnreachable(session.status()) || !absl::IsUnauthenticated(route.status())) return session;
+  if (IsTlsFailure(CauseOf(session.status()))) return session;
   return WithAdvice(session.status(),
                     absl::StrCat("Its bus answers, so the node runs. It may be paused, stuck or at "
                                  "maxclients.\n",
