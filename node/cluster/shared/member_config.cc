@@ -67,12 +67,16 @@ void MemberConfig::OnPasswordNotice() {
 void MemberConfig::InspectFiles(int64_t now_ns) {
   if (!files_.has_value() || deps_.state.self() == nullptr) return;
   const SharedConfig& shared = follower_.applied();
-  const bool edited = files_->Refresh();
-  if (!shared.empty() && now_ns >= inspect_at_ns_) {
+  const std::optional<bool> edited = files_->Refresh();
+  if (edited.value_or(false)) inspected_.reset();
+  // An operator may have updated the files just before the change, so an earlier read is no use.
+  const bool outdated = read_under_ != shared.digest();
+  if ((outdated || (!shared.empty() && now_ns >= inspect_at_ns_)) && files_->BeginRead()) {
     inspect_at_ns_ = now_ns + kInspectFilesMillis * kNanosPerMilli;
-    files_->BeginRead();
+    read_under_ = shared.digest();
   }
-  if (std::exchange(inspected_, shared.digest()) == shared.digest() && !edited) return;
+  if (outdated || !edited.has_value()) return;
+  if (std::exchange(inspected_, shared.digest()) == shared.digest()) return;
   const RotatedSecret rotated =
       RotatedSecret::For(deps_.state.picture().config, deps_.engine.config.cluster_secret);
   const FileConflicts before = std::exchange(

@@ -87,7 +87,8 @@ class MemberConfig : public SharedChanges {
   LoginGate gate_;
   std::optional<OwnFiles> files_;  // Absent before Start().
   FileConflicts conflicts_;
-  ledger::ConfigDigest inspected_;  // The state for which `conflicts_` holds.
+  ledger::ConfigDigest read_under_;  // The state when the last read of `files_` began.
+  std::optional<ledger::ConfigDigest> inspected_;  // The state for which `conflicts_` holds.
   int64_t inspect_at_ns_ = 0;
   std::deque<Waiting> waiting_;
   bool proposing_ = false;  // The first waiting change.

@@ -66,15 +66,16 @@ std::optional<OwnFiles::Lines> OwnFiles::ReadConfigFile(const std::string& path)
   return Lines{config.cluster_secret, config.requirepass, config.user, config.primaryauth};
 }
 
-void OwnFiles::BeginRead() {
-  if (worker_.pending() > 0 || read_.has_value()) return;
+bool OwnFiles::BeginRead() {
+  if (worker_.pending() > 0 || read_.has_value()) return false;
   worker_.Post([this, config = settings_.file(), acl = settings_.config().aclfile] {
     read_ = Contents{ReadConfigFile(config), ReadRegularFile(acl)};
   });
+  return true;
 }
 
-bool OwnFiles::Refresh() {
-  if (worker_.pending() > 0 || !read_.has_value()) return false;
+std::optional<bool> OwnFiles::Refresh() {
+  if (worker_.pending() > 0 || !read_.has_value()) return std::nullopt;
   Contents read = *std::exchange(read_, std::nullopt);
   const bool changed = RefreshLines(std::move(read.lines));
   if (!settings_.config().aclfile.empty()) return RefreshAclFile(std::move(read.acl)) || changed;

@@ -21,11 +21,11 @@ class OwnFiles {
   // Borrows both. REQUIRES: the node has just read its files.
   OwnFiles(const ConfigStore& settings, const AclEnvironment& environment);
 
-  // Starts to read the files, unless the last read is still running or has not been taken up.
-  void BeginRead();
-  // Takes up a finished read. Returns true if the values below may have changed. They are empty
-  // until then.
-  bool Refresh();
+  // Starts to read the files. Returns false if Refresh() has not taken up the last read yet.
+  bool BeginRead();
+  // Takes up a finished read, and is absent without one. True if the values below may have changed.
+  // They are empty before the first read.
+  std::optional<bool> Refresh();
   const std::string& secret() const { return lines_.secret; }
   const std::string& primaryauth() const { return lines_.primaryauth; }
   const std::vector<AclUser>& users() const { return users_; }
