@@ -147,7 +147,8 @@ EvictionGuard::Overflows EvictionGuard::ForecastMoves(Plan plan) {
                 [this](const Move& move) { return view_.map->FindShard(move.from) == nullptr; });
   if (MayOverflow(plan)) MeasureMoves(&plan);
   // PlanRunner moves the databases first.
-  std::ranges::stable_partition(plan, [](const Move& move) { return move.database.has_value(); });
+  std::stable_partition(plan.begin(), plan.end(),
+                        [](const Move& move) { return move.database.has_value(); });
   std::map<slots::ShardId, NodeMemory> after;
   std::map<slots::ShardId, Overflow> worst;
   std::set<std::pair<slots::ShardId, slots::ShardId>> links;
