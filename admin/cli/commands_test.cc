@@ -137,7 +137,6 @@ TEST_F(CommandsTest, EveryCommandThatChangesSomethingHasADryRunOrAReason) {
       {"check-aof", "It changes a file and no cluster, and only checks by default."},
       {"dev up", "It starts trial processes on this machine."},
       {"dev down", "It stops them."},
-      {"pod-stop", "Kubernetes runs it, and then stops the pod in any case."},
       {"pod-zone", "It only writes a file of its pod."}};
   for (const Leaf& leaf : leaves_) {
     if (leaf.command.read_only) continue;

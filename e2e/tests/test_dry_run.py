@@ -4,7 +4,9 @@ import os
 import re
 import shutil
 from typing import Any
+from unittest import mock
 
+from harness.api_server import ApiServer
 from harness.modules import module
 from harness.node import Node
 from harness.process import run
@@ -58,6 +60,13 @@ class DryRunTest(SharedConfigTest):
                  if one["cause"].startswith("slotmesh") or one["text"].startswith("slotmesh")]
         return [asked, self.json("database", "list"), self.json("modules")]
 
+    def rehearse_pod_stops(self) -> None:
+        api = ApiServer(self.path("account"), replicas=4)
+        self.addCleanup(api.close)
+        with mock.patch.dict(os.environ, api.variables):
+            self.would("^promote", "pod-stop", "--pod", "db-0", *api.options)
+            self.would("has removed", "pod-stop", "--pod", "db-4", *api.options)
+
     def test_each_subcommand_names_its_steps_and_changes_nothing(self) -> None:
         options: Any = {"loadmodule": module("values"), "cluster-secret": "of-this-test-cluster"}
         for _ in range(4):
@@ -67,6 +76,7 @@ class DryRunTest(SharedConfigTest):
         for node in self.nodes:
             node.stop()
         first, second, *_ = self.form(4, 1)
+        self.rehearse_pod_stops()
         spare = self.make_node(options)
         spare.start()
         self.tool("create", spare.address)

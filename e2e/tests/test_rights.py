@@ -213,8 +213,6 @@ class RightsTest(GuardedClusterTest):
         self.addCleanup(self.cli, "database", "delete", 0, "--owner", "tenant", "--yes")
         before = self.state()
         for (command, (allowed, words)), user in product(CHANGING.items(), sorted(ANYBODY)):
-            if (command, user) == ("pod-stop", "admin"):
-                continue  # It has no dry run, so it comes last.
             with self.subTest(command=command, user=user):
                 option = "--dry-run" if user in allowed else "--yes"
                 code, output = self.attempt(user, f"{command} {option} {words.format(**names)}")
@@ -227,9 +225,6 @@ class RightsTest(GuardedClusterTest):
                 else:
                     self.assertEqual(code, REFUSED, output)
         self.assertEqual(self.state(), before)
-        code, output = self.attempt("admin", "pod-stop " + CHANGING["pod-stop"][1].format(**names))
-        self.assertEqual(code, 0, output)
-        Cluster.of(self.settings, self.nodes).wait_healthy()
 
     def test_a_reader_can_start_only_the_rpcs_that_read(self):
         rpcs = re.findall(r"rpc (\w+)\(", Path(ROOT, "admin/rpc/admin.proto").read_text())

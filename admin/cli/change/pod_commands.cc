@@ -11,6 +11,7 @@
 #include "admin/cli/change/pod_stop.h"
 #include "admin/cli/change/stop_claim.h"
 #include "admin/cli/commands.h"
+#include "admin/cli/dry_run.h"
 #include "admin/declared/declaration.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
@@ -49,6 +50,23 @@ std::string ClaimOwnStop(ClusterClient& cluster) {
   return self == nullptr ? "" : ClaimStop(cluster.status(), *self, StopClaimsOn(cluster));
 }
 
+// A stop evicts without consent, so its rehearsal only warns.
+absl::Status RehearsePodStop(uint32_t ordinal, const absl::StatusOr<uint32_t>& limit,
+                             ClusterClient& cluster, DryRun* run) {
+  if (!absl::IsNotFound(limit.status())) RETURN_IF_ERROR(limit.status());
+  RETURN_IF_ERROR(cluster.Refresh());
+  const wire::Node* const self = SelfOf(cluster.status());
+  if (self == nullptr) return absl::OkStatus();
+  if (limit.value_or(0) != 0 && ordinal >= *limit) {
+    run->steps.push_back("wait until the cluster has removed " + AddressText(*self));
+    return absl::OkStatus();
+  }
+  const wire::Node* const replica = BestReplica(cluster.status(), self->shard());
+  if (!IsPrimary(*self) || replica == nullptr) return absl::OkStatus();
+  ASSIGN_OR_RETURN(AdminClient* const successor, cluster.AdminOf(*replica));
+  return run->Rehearse(*successor, wire::FailoverRequest());
+}
+
 int PodStop(const Invocation& cli, const PodStopArguments& args) {
   const std::string pod =
       args.pod.empty() ? cli.environment.getenv("HOSTNAME").value_or("") : args.pod;
@@ -72,6 +90,8 @@ int PodStop(const Invocation& cli, const PodStopArguments& args) {
       .report = [&](const std::string& line) { cli.ForText().out(line + "\n"); },
       .now = cli.environment.now,
       .sleep = cli.environment.sleep};
+  if (DryRun run; cli.dry_run)
+    return run.Show(cli, RehearsePodStop(*ordinal, environment.read_limit(), cluster, &run));
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
     const auto result = PrepareToStop(*ordinal, args.linger, environment);
     if (!result.ok()) return result.status();
@@ -146,6 +166,6 @@ Subcommand PodZoneCommand() {
 
 }  // namespace
 
-std::vector<Subcommand> PodCommands() { return {PodStopCommand(), PodZoneCommand()}; }
+std::vector<Subcommand> PodCommands() { return {WithDryRun(PodStopCommand()), PodZoneCommand()}; }
 
 }  // namespace slotmesh::admin
