@@ -40,8 +40,11 @@ void PeerHistories::Copy(const slots::NodeId& peer, uint32_t steps, int64_t unix
   const auto take = [this, peer, unix_seconds](const MemberAnswers& answers) {
     for (const auto& [node, history] : admin::DecodeAnswers<LoadHistory>(answers)) {
       copies_.Add(peer.ToHex(), history, unix_seconds);
-      if (!std::exchange(peers_[peer].copied_round, CopyRoundAt(unix_seconds)).has_value())
+      if (std::exchange(peers_[peer].has_answered, true)) {
+        peers_[peer].copied_round = CopyRoundAt(unix_seconds);
+      } else {
         RestoreFrom(peer);
+      }
     }
   };
   Call(peer, {LoadQuestion::Kind::kHistory, steps}, take);

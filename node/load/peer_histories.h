@@ -1,7 +1,8 @@
 // Copies the histories of a member's direct peers, and supplies them when their owners are absent.
 //
 // The member asks each peer for its latest steps once in a step, which older releases answer too.
-// It asks a new peer for its whole hour, and for the peer's copy of this member's own past.
+// It asks a new peer for its copy of this member's own past, and for its whole hour. It asks for
+// that hour twice, because a peer that has just restarted may not have its past back yet.
 //
 // Engine thread only. Borrows `nodes` and `own`. Memory: kBytesMax.
 #ifndef SLOTMESH_NODE_LOAD_PEER_HISTORIES_H_
@@ -41,7 +42,8 @@ class PeerHistories {
   // A round is the number of a step since 1970.
   struct Peer {
     int64_t asked_round = 0;
-    std::optional<int64_t> copied_round;
+    std::optional<int64_t> copied_round;  // Absent until the second answer.
+    bool has_answered = false;
   };
 
   void Copy(const slots::NodeId& peer, uint32_t steps, int64_t unix_seconds);

@@ -68,10 +68,12 @@ TEST_F(PeerHistoriesTest, ItRestoresItsPastAndThenAsksOnlyForTheStepsThatItLacks
   histories_.Step({peer}, kNow + 1);
   EXPECT_EQ(nodes_.AnswerAll({}), Counts());
   histories_.Step({peer}, kNow + 10);
-  EXPECT_EQ(nodes_.AnswerAll({}), Counts({2}));
+  EXPECT_EQ(nodes_.AnswerAll(reply), Counts({360}));
   histories_.Step({peer}, kNow + 20);
+  EXPECT_EQ(nodes_.AnswerAll({}), Counts({2}));
+  histories_.Step({peer}, kNow + 30);
   EXPECT_EQ(nodes_.AnswerAll(reply), Counts({3}));
-  histories_.Step({}, kNow + 30);
+  histories_.Step({}, kNow + 40);
   EXPECT_FALSE(histories_.CopiesExcept({}, 360).empty());
   EXPECT_TRUE(histories_.CopiesExcept({peer.ToHex()}, 360).empty());
 }
