@@ -61,7 +61,8 @@ void EventExchange::Send(int64_t now_ns) {
   const AllNodes::Answer words = WordsOfEvents(std::exchange(queued_, {}));
   const std::string_view request[] = {words[0], words[1], "forward"};
   if (std::exchange(sends_directly_, false) ||
-      std::ranges::none_of(deps_.state.picture().peers, &PeerHealth::on_demand)) {
+      deps_.state.picture().leader == deps_.state.self_id() ||
+      !slots::IsLargeCluster(deps_.state.map().data().nodes.size())) {
     deps_.nodes.Call(Topic::kEvents, Args(request).first(2));
     return;
   }
