@@ -28,5 +28,7 @@ cc_tests(
         ":events",
         "//admin/view:testing",
         "//gossip/sim",
+        "//node/cluster/testing",
+        "//node/commands/testing",
     ],
 )

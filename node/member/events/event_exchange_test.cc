@@ -1,0 +1,76 @@
+#include "node/member/events/event_exchange.h"
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "gtest/gtest.h"
+#include "node/cluster/testing/fake_control_link.h"
+#include "node/commands/testing/test_engine.h"
+#include "slots/cluster_size.h"
+
+namespace slotmesh::node {
+namespace {
+
+constexpr uint64_t kSenderNumber = 1;
+constexpr uint64_t kLeaderNumber = 5;
+
+// Notes to whom each message goes.
+class RecipientLog : public AllNodes {
+ public:
+  slots::NodeId self() const override { return FakeControl::NodeIdOf(kSenderNumber); }
+  void Serve(Topic, Answerer) override {}
+  Ticket Call(Topic, Args) override {
+    recipients_.emplace_back("all");
+    return 0;
+  }
+  bool CanCall(const slots::NodeId&) const override { return true; }
+  bool CallOne(const slots::NodeId& node, Topic, Args, Ticket*) override {
+    recipients_.emplace_back(node == FakeControl::NodeIdOf(kLeaderNumber) ? "leader" : "peer");
+    return true;
+  }
+  bool IsPending(Ticket) const override { return false; }
+  void Await(Ticket, std::function<void(const Answers&)>) override {}
+  void AwaitMapKnown(slots::MapVersion, std::function<void()>) override {}
+
+  const std::vector<std::string>& recipients() const { return recipients_; }
+
+ private:
+  std::vector<std::string> recipients_;
+};
+
+// The sender has just joined, so it has not yet marked any of its peers as on demand.
+std::vector<std::string> RecipientsOfARequestEvent(size_t members, const slots::NodeId& leader) {
+  FakeControl control(/*seed=*/1);
+  FakeControlLink& link = control.AddNode(kSenderNumber);
+  for (uint64_t number = 2; number <= members; ++number) control.AddNode(number);
+  link.EditPictures([&](ClusterPicture& picture) { picture.leader = leader; });
+  TestEngine node({.cluster = true});
+  ClusterState state(link, node.engine());
+  state.Refresh();
+
+  RecipientLog nodes;
+  const admin::EventHistory history;
+  EventExchange exchange({node.engine(), state, nodes, history, [](const admin::EventHistory&) {}});
+  exchange.Publish({{.kind = admin::EventKind::kRequest, .command = "FLUSHALL"}});
+  exchange.Send(node.engine().turn_ns);
+  return nodes.recipients();
+}
+
+TEST(EventExchangeTest, AMemberOfASmallClusterNotifiesAll) {
+  EXPECT_EQ(
+      RecipientsOfARequestEvent(slots::kSmallClusterMax, FakeControl::NodeIdOf(kLeaderNumber)),
+      std::vector<std::string>{"all"});
+}
+
+TEST(EventExchangeTest, OnlyTheLeaderOfALargeClusterNotifiesAll) {
+  const size_t members = slots::kSmallClusterMax + 1;
+  EXPECT_EQ(RecipientsOfARequestEvent(members, FakeControl::NodeIdOf(kSenderNumber)),
+            std::vector<std::string>{"all"});
+  EXPECT_EQ(RecipientsOfARequestEvent(members, FakeControl::NodeIdOf(kLeaderNumber)),
+            std::vector<std::string>{"leader"});
+  EXPECT_EQ(RecipientsOfARequestEvent(members, /*leader=*/{}), std::vector<std::string>{"peer"});
+}
+
+}  // namespace
+}  // namespace slotmesh::node
