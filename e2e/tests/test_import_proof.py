@@ -83,7 +83,7 @@ class VerifiedImportTest(ProofCase):
         self.old.call("FUNCTION", "LOAD", library("refused"))
         for node, prefix in ((self.old, "old"), (self.new, "new")):
             node.call("DEBUG", "POPULATE", 5000, prefix, 2000)
-            leave_room(node, 2_000_000)  # First, because a save's buffers would count as room.
+            leave_room(node, 2_000_000)
             node.call("SAVE")
         digests = [node.call("DEBUG", "DIGEST") for node in (self.old, self.new)]
         file = f"{self.old.folder}/dump.rdb"

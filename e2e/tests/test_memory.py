@@ -103,6 +103,23 @@ class MemoryTest(E2eTest):
             self.config("maxmemory", self.number("used_memory") - 10 * MIB)
             wait_until(lambda: connection.call("DBSIZE") < 12000, 20, "half of the keys have gone")
 
+    @not_sanitized("its allocator has no counters for each thread")
+    def test_saving_a_nearly_full_cache_evicts_nothing(self):
+        self.node = Node(self.settings, self.folder, {"enable-debug-command": "yes"}, cluster=False)
+        self.addCleanup(self.node.release)
+        self.node.start()
+        self.node.call("DEBUG", "POPULATE", 10_000, "key", 2000)
+        self.config("maxmemory", self.number("used_memory") + SLACK,
+                    "maxmemory-policy", "allkeys-lru")
+        for command in ("SAVE", "BGSAVE", "DEBUG RELOAD", "BGREWRITEAOF",
+                        "CONFIG SET appendonly yes"):
+            with self.node.connect() as connection:
+                # No tick of the timer, which measures memory anew, comes between the two.
+                reply, _ = connection.pipeline([command.split(), ("SET", "other", "value")])
+            self.assertNotIsInstance(reply, RespError)
+            self.node.await_idle()
+            self.assertEqual(self.number("evicted_keys"), 0, command)
+
     def test_without_keys_that_may_go_writes_are_refused_and_reads_are_not(self):
         self.start()
         self.node.call("SET", "key", "value")

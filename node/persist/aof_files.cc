@@ -170,7 +170,8 @@ absl::Status AofFiles::BeginAnew() {
   using Save = ServerObserver::Save;
   Tell(env_.engine, &ServerObserver::OnSave, Save::kAofNow);
   status = SaveRdb(env_.engine.keyspace, *std::move(file), Notes(),
-                   {.form = FormOfBase(), .modules = env_.engine.type_settings.module_values});
+                   {.form = FormOfBase(), .modules = env_.engine.type_settings.module_values},
+                   env_.snapshots.buffers());
   Tell(env_.engine, &ServerObserver::OnSave, status.ok() ? Save::kEnded : Save::kFailed);
   if (!status.ok()) return status;
   absl::StatusOr<std::shared_ptr<AppendFile>> log = CreateAppendFile(folder_.Path(increment.name));

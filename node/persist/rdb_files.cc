@@ -190,7 +190,8 @@ void RdbFiles::NoteLoaded(const RdbLoaded& loaded, int64_t begin_ns) {
 absl::Status RdbFiles::SaveTo(const std::string& path) {
   absl::StatusOr<std::unique_ptr<OutputFile>> file = env_.create(path);
   if (!file.ok()) return file.status();
-  return SaveRdb(env_.engine.keyspace, *std::move(file), Notes(), RdbOptionsOf(env_.engine));
+  return SaveRdb(env_.engine.keyspace, *std::move(file), Notes(), RdbOptionsOf(env_.engine),
+                 env_.snapshots.buffers());
 }
 
 absl::Status RdbFiles::Save() {
@@ -200,7 +201,8 @@ absl::Status RdbFiles::Save() {
   absl::StatusOr<std::unique_ptr<OutputFile>> file = Create();
   absl::Status status = file.status();
   if (status.ok()) {
-    status = SaveRdb(env_.engine.keyspace, *std::move(file), Notes(), RdbOptionsOf(env_.engine));
+    status = SaveRdb(env_.engine.keyspace, *std::move(file), Notes(), RdbOptionsOf(env_.engine),
+                     env_.snapshots.buffers());
   }
   Tell(env_.engine, &ServerObserver::OnSave, status.ok() ? Save::kEnded : Save::kFailed);
   if (!status.ok()) {

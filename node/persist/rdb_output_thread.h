@@ -36,7 +36,7 @@ class RdbOutputThread {
   // `on_idle` is called on the thread when everything that was appended is written, and when it has
   // ended: for waking the engine thread.
   RdbOutputThread(std::unique_ptr<OutputFile> file, Options options, std::function<void()> on_idle,
-                  const BufferAccount& buffers = {});
+                  const BufferAccount& buffers);
   ~RdbOutputThread();
   RdbOutputThread(const RdbOutputThread&) = delete;
   RdbOutputThread& operator=(const RdbOutputThread&) = delete;

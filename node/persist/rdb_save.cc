@@ -251,9 +251,10 @@ bool RdbSave::Step(absl::FunctionRef<bool()> out_of_time) {
 }
 
 absl::Status SaveRdb(const Keyspace& keyspace, std::unique_ptr<OutputFile> file,
-                     const RdbNotes& notes, SaveOptions options) {
+                     const RdbNotes& notes, SaveOptions options, const BufferAccount& buffers) {
   options.form = FittingForm(keyspace, options.modules, options.form);
-  RdbOutputThread output(std::move(file), OutputOf(options), [] {});
+  RdbOutputThread output(
+      std::move(file), OutputOf(options), [] {}, buffers);
   const std::unique_ptr<SnapshotWriter> writer = MakeWriter(options);
   const auto drain = [&] {
     output.Append(writer->Take());

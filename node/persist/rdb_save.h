@@ -123,9 +123,10 @@ class RdbSave : private SnapshotConsumer {
   std::unique_ptr<SnapshotWalk> walk_;  // Null once it is over.
 };
 
-// At once, waiting for the disk (SAVE).
+// At once, waiting for the disk (SAVE). A node must pass its `buffers`: another thread frees the
+// chunks, so maxmemory would otherwise count the whole file until the gauge's next reading.
 absl::Status SaveRdb(const Keyspace& keyspace, std::unique_ptr<OutputFile> file,
-                     const RdbNotes& notes, SaveOptions options);
+                     const RdbNotes& notes, SaveOptions options, const BufferAccount& buffers = {});
 
 }  // namespace slotmesh::node
 
