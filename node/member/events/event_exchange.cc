@@ -54,22 +54,22 @@ void EventExchange::Publish(std::vector<admin::ClusterEvent> events) {
 }
 
 // A client may send one command to all members of a large cluster. If each then notified all
-// others, every pair would open a stream.
+// others, every pair would open a stream. So the events wait until the leader can pass them on.
 void EventExchange::Send(int64_t now_ns) {
   if (queued_.events.empty() || now_ns < send_at_ns_) return;
   send_at_ns_ = deps_.engine.turn_ns + kPauseNanos;
-  const AllNodes::Answer words = WordsOfEvents(std::exchange(queued_, {}));
+  const AllNodes::Answer words = WordsOfEvents(queued_);
   const std::string_view request[] = {words[0], words[1], "forward"};
-  if (std::exchange(sends_directly_, false) ||
-      deps_.state.picture().leader == deps_.state.self_id() ||
+  const slots::NodeId& leader = deps_.state.picture().leader;
+  AllNodes::Ticket ticket = 0;
+  if (std::exchange(sends_directly_, false) || leader == deps_.state.self_id() ||
       !slots::IsLargeCluster(deps_.state.map().data().nodes.size())) {
     deps_.nodes.Call(Topic::kEvents, Args(request).first(2));
+  } else if (leader.is_zero() || !deps_.nodes.CanCall(leader) ||
+             !deps_.nodes.CallOne(leader, Topic::kEvents, request, &ticket)) {
     return;
   }
-  AllNodes::Ticket ticket = 0;
-  for (const slots::NodeId& member : NearestMembers()) {
-    if (deps_.nodes.CallOne(member, Topic::kEvents, request, &ticket)) return;
-  }
+  queued_ = {};
 }
 
 // The leader comes first, because it has been there for the latest changes. A large cluster uses

@@ -39,12 +39,12 @@ class RecipientLog : public AllNodes {
   std::vector<std::string> recipients_;
 };
 
-// The sender has just joined, so it has not yet marked any of its peers as on demand.
+// The sender has just joined. It knows no leader at first, and has marked no peer as on demand.
 std::vector<std::string> RecipientsOfARequestEvent(size_t members, const slots::NodeId& leader) {
   FakeControl control(/*seed=*/1);
   FakeControlLink& link = control.AddNode(kSenderNumber);
   for (uint64_t number = 2; number <= members; ++number) control.AddNode(number);
-  link.EditPictures([&](ClusterPicture& picture) { picture.leader = leader; });
+  link.EditPictures([](ClusterPicture& picture) { picture.leader = {}; });
   TestEngine node({.cluster = true});
   ClusterState state(link, node.engine());
   state.Refresh();
@@ -54,6 +54,10 @@ std::vector<std::string> RecipientsOfARequestEvent(size_t members, const slots::
   EventExchange exchange({node.engine(), state, nodes, history, [](const admin::EventHistory&) {}});
   exchange.Publish({{.kind = admin::EventKind::kRequest, .command = "FLUSHALL"}});
   exchange.Send(node.engine().turn_ns);
+  link.EditPictures([&](ClusterPicture& picture) { picture.leader = leader; });
+  state.Refresh();
+  for (const int pauses : {1, 2})
+    exchange.Send(node.engine().turn_ns + pauses * EventExchange::kPauseNanos);
   return nodes.recipients();
 }
 
@@ -69,7 +73,6 @@ TEST(EventExchangeTest, OnlyTheLeaderOfALargeClusterNotifiesAll) {
             std::vector<std::string>{"all"});
   EXPECT_EQ(RecipientsOfARequestEvent(members, FakeControl::NodeIdOf(kLeaderNumber)),
             std::vector<std::string>{"leader"});
-  EXPECT_EQ(RecipientsOfARequestEvent(members, /*leader=*/{}), std::vector<std::string>{"peer"});
 }
 
 }  // namespace
