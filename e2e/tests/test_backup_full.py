@@ -1,5 +1,6 @@
 """slotmesh backup now, and the restore of what it has stored."""
 
+import json
 import os
 import shutil
 import signal
@@ -36,8 +37,12 @@ class FullBackupTest(BackupTest):
         self.backup("now", node=first)
         nodes = self.form(4, 1, {**QUICK, "cluster-databases": 16})
         self.assertEqual(self.restore(nodes[0])["libraries"], 1)
-        for primary in nodes[:2]:
-            self.cluster.replica_of(primary).await_link()
+
+        def replicas_are_in_sync():
+            layout = json.loads(nodes[3].call("SERVERBACKUP", "LAYOUT"))
+            return all(shard["replicas"] for shard in layout["shards"])
+
+        wait_until(replicas_are_in_sync, 30, "the ledger counts both replicas as in sync")
         stored = self.backup("now", node=nodes[3])
         self.assertCountEqual(stored["nodes"], [node.address for node in nodes[2:]])
         other = self.second_cluster(3, {"cluster-databases": 16})

@@ -212,7 +212,9 @@ class MissingModuleTest(ShardAndSpareTest):
         else:
             self.primary.call("RESTORE", "other", 0, self.spare.call("DUMP", "k"))
         wait_until(lambda: self.primary.info()["in_sync_copies"] == "1", 10, "it is not in sync")
-        self.replica.call("MODULE", "LOAD", module("recorder"))
+        # The replica answers LOADING during each of its attempts to load a full copy.
+        wait_until(lambda: self.replica.call("MODULE", "LOAD", module("recorder")), 10,
+                   "the replica has the module")
         wait_until(lambda: self.replica.call("DBSIZE") == 1, 30, "the replica has the value")
 
 
