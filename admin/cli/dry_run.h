@@ -19,7 +19,7 @@ Subcommand WithDryRun(Subcommand command);
 // Adds --accept-data-loss, which sets Invocation::accepts_evictions.
 Subcommand MayEvict(Subcommand command);
 
-// What a subcommand would do.
+// Collects and shows the steps that a subcommand would take.
 struct DryRun {
   // Lets `member` rehearse `request`, and adds the outcome. Fails as the request itself would, or
   // with UNIMPLEMENTED if the member is too old.

@@ -46,7 +46,7 @@ std::string_view NameOf(EventKind kind);
 // The events that an operation may explain.
 enum class CauseScope : uint8_t { kLayout, kFailover, kConfig, kStop };
 
-// Who has asked for a change. Both are empty if the cluster has acted by itself.
+// The user and address behind a change. Both are empty if the cluster has acted by itself.
 struct Actor {
   std::string user;  // Empty for a caller that has only proved the cluster's secret.
   std::string address;

@@ -150,7 +150,7 @@ struct SlowReport {
   uint64_t total = 0;
 };
 
-// What is at the other end of a connection between nodes. A later release may send other numbers.
+// The role of the peer on a connection between nodes. A later release may send other numbers.
 enum class ClientLink : uint8_t { kNone = 0, kReplica = 1, kPrimary = 2, kRelay = 3, kModule = 4 };
 
 // Some fields of a line of CLIENT LIST.

@@ -50,7 +50,7 @@ struct ProgressReport {
   std::vector<std::string> obstacles;
 };
 
-// What an operation does if its change would make a node evict keys.
+// An operation's response to a change that would make a node evict keys.
 enum class OnEvictions : uint8_t { kIgnore, kWarn, kRefuse };
 
 struct OperationEnvironment {

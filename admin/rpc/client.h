@@ -57,7 +57,7 @@ class AdminClient {
                                   absl::FunctionRef<bool()> on_reply) = 0;
 };
 
-// What the tool states about itself, for the events of its changes. A member states nothing.
+// The identity that the tool sends for the events of its changes. A member sends none.
 struct CallerLabel {
   std::string user;
   std::string subcommand;

@@ -23,7 +23,7 @@ namespace slotmesh::admin {
 // Whoever may change users can give itself every other right.
 inline constexpr char kAdministratorRights[] = "acl|setuser";
 
-// What the calls of one service share. Thread-safe.
+// The state that all calls of one service share. Thread-safe.
 struct ServiceState {
   ClusterControl& control;
   const AdminServiceOptions options;

@@ -116,7 +116,7 @@ absl::Status CheckIsolated(const DatabaseArguments& args, const wire::Database& 
       "run slotmesh database set with --isolated");
 }
 
-// What a new database means for its user. `before` is the status without that database.
+// Returns warnings about a new database's user. `before` is the status without that database.
 std::vector<std::string> OwnerWarnings(const wire::CreateDatabaseReply& reply,
                                        const wire::ClusterStatus& before) {
   const std::string& user = reply.database().name().user();

@@ -21,7 +21,7 @@ namespace slotmesh::admin {
 
 struct Invocation;
 
-// What an option's value names. The help and a shell's completion follow from it.
+// The kind of an option's value. The help and a shell's completion follow from it.
 enum class Completes : uint8_t {
   kNothing,
   kFile,
