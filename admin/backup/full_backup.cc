@@ -218,7 +218,7 @@ absl::Status FullBackupRun::RunRound(const std::vector<SlotCover::Need>& needs,
 absl::Status FullBackupRun::CoverAllSlots(LayoutFinder& finder) {
   absl::Time advanced = environment_.now();
   while (true) {
-    const absl::StatusOr<backup::Layout> layout = finder.Ask();
+    const absl::StatusOr<Layout> layout = finder.Ask();
     absl::Status passing = layout.status();
     if (!passing.ok() && !MayPassSoon(passing)) return passing;
     const size_t parts = manifest_.parts.size();

@@ -14,7 +14,7 @@
 namespace slotmesh::admin {
 
 absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
-  const absl::StatusOr<backup::Layout> layout = finder_.Ask();
+  const absl::StatusOr<Layout> layout = finder_.Ask();
   if (!layout.ok()) return layout.status();
   std::vector<RecorderInfo> recorders;
   for (const backup::ShardLayout& shard : layout->shards) {
@@ -77,7 +77,7 @@ absl::StatusOr<std::string> Recording::ChangeServer(const Settings& settings) co
 
 absl::StatusOr<std::optional<wire::ChangeConfigRequest>> Recording::RequestFor(
     const Settings& settings) {
-  ASSIGN_OR_RETURN(const backup::Layout layout, finder_.Ask());
+  ASSIGN_OR_RETURN(const Layout layout, finder_.Ask());
   if (!layout.clustered) return std::nullopt;
   wire::ChangeConfigRequest request;
   for (const auto& [name, value] : settings) {

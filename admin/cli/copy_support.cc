@@ -41,7 +41,7 @@ absl::StatusOr<uint64_t> ParseRateLimit(const std::string& text) {
 }
 
 ConnectOptions ForCopy(ConnectOptions options) {
-  options.read_layout = ReadClientLayout;
+  options.rights = LayoutRights::kApplication;
   options.login.verify = true;
   return options;
 }

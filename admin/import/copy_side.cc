@@ -18,7 +18,7 @@ absl::StatusOr<CopySide> CopySide::Open(const HostPort& seed, const OpenConnecti
                                         bool by_database) {
   absl::StatusOr<RespClient> client = open(seed);
   if (!client.ok()) return client.status();
-  ASSIGN_OR_RETURN(const Layout layout, ReadClientLayout(seed, *client));
+  ASSIGN_OR_RETURN(const Layout layout, ReadLayout(seed, *client, LayoutRights::kApplication));
   Kind kind = Kind::kCluster;
   if (!layout.clustered) {
     const absl::StatusOr<node::ReplyValue> info = client->Ask({"INFO", "server"});

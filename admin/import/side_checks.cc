@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "admin/resp/layout.h"
 #include "admin/view/info_fields.h"
 #include "admin/writer/partial_key.h"
 
@@ -27,18 +28,17 @@ InfoFields AskFields(RespClient& client, const std::vector<std::string>& words) 
 std::vector<HostPort> AllPrimaries(const CopySide& side) {
   std::vector<HostPort> primaries = side.Primaries();
   if (side.kind() != CopySide::Kind::kCluster || primaries.empty()) return primaries;
-  absl::StatusOr<RespClient> client = side.open()(primaries.front());
-  const auto nodes = client.ok() ? AskClusterNodes(primaries.front(), *client) : client.status();
-  for (const ListedNode& node : nodes.value_or(std::vector<ListedNode>())) {
-    if (node.is_healthy_primary && node.slots.empty()) primaries.push_back(node.address);
+  const auto layout = LayoutFinder(primaries.front(), side.open(), LayoutRights::kOperator).Ask();
+  if (!layout.ok()) return primaries;
+  for (const backup::ShardLayout& shard : layout->shards) {
+    if (shard.slots.empty()) primaries.push_back(shard.primary);
   }
   return primaries;
 }
 
 // Also counts the replicas that have lost their connection.
 uint64_t CountOwnReplicas(const HostPort& primary, RespClient& client) {
-  const auto nodes = AskClusterNodes(primary, client);
-  return nodes.ok() ? std::ranges::count(*nodes, nodes->front().id, &ListedNode::primary) : 0;
+  return ReadLayout(primary, client, LayoutRights::kOperator).value_or(Layout()).self.replicas;
 }
 
 // The replicas that INFO lists at `offset` or later. Tools that sync have the port 0.

@@ -1,6 +1,5 @@
 #include "admin/import/source_map.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "slots/base/status_macros.h"
@@ -15,18 +14,13 @@ constexpr int kHopsMax = 5;
 
 absl::StatusOr<SourceMap::Word> SourceMap::Ask(const HostPort& server) const {
   ASSIGN_OR_RETURN(RespClient client, open_(server));
-  ASSIGN_OR_RETURN(const Layout layout, ReadClientLayout(server, client));
+  ASSIGN_OR_RETURN(const Layout layout, ReadLayout(server, client, LayoutRights::kApplication));
   Word word{.routes = Routes(layout)};
   for (const HostPort& primary : word.routes.primaries) word.primaries.push_back(ToText(primary));
-  const auto nodes = AskClusterNodes(server, client);
-  if (absl::IsUnavailable(nodes.status()) || absl::IsDeadlineExceeded(nodes.status()))
-    return nodes.status();
-  if (!nodes.ok()) return word;
-  for (const auto& [slot, id] : nodes->front().leaving) {
-    const auto target = std::ranges::find(*nodes, id, &ListedNode::id);
-    if (target != nodes->end() && target->address.port != 0)
-      word.leaving.emplace_back(slot, target->address);
-  }
+  const auto detailed = ReadLayout(server, client, LayoutRights::kOperator);
+  if (absl::IsUnavailable(detailed.status()) || absl::IsDeadlineExceeded(detailed.status()))
+    return detailed.status();
+  if (detailed.ok()) word.leaving = detailed->self.leaving;
   return word;
 }
 

@@ -38,7 +38,7 @@ class SourceMap {
   struct Word {
     Routes routes;
     std::vector<std::string> primaries;  // Of the routes, as text.
-    std::vector<std::pair<slots::Slot, HostPort>> leaving;
+    std::map<slots::Slot, HostPort> leaving;
   };
   absl::StatusOr<Word> Ask(const HostPort& server) const;
   // Adds the servers that do not answer to *silent.

@@ -1,6 +1,9 @@
 #include "admin/resp/cluster_nodes.h"
 
+#include <algorithm>
+#include <map>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
@@ -11,6 +14,17 @@ namespace slotmesh::admin {
 namespace {
 
 constexpr size_t kWordsBeforeSlots = 8;
+
+struct ListedNode {
+  std::string id;
+  HostPort address;  // A port that is not known is 0.
+  uint16_t bus_port = 0;
+  bool is_self = false;
+  std::string flags;    // Without "myself". A healthy node has only its role.
+  std::string primary;  // The id of a replica's primary.
+  slots::SlotSet slots;
+  std::map<slots::Slot, std::string> leaving;  // With the target's id.
+};
 
 uint16_t PortOrZero(absl::string_view text) {
   uint32_t port = 0;
@@ -26,8 +40,9 @@ ListedNode ParseListedNode(const std::vector<std::string>& words, const std::str
                   .address = {colon == 0 ? asked_host : ports.first.substr(0, colon),
                               PortOrZero(ports.first.substr(colon + 1))},
                   .bus_port = PortOrZero(ports.second),
-                  .is_healthy_primary = absl::StripPrefix(words[2], "myself,") == "master",
-                  .primary = words[3] == "-" ? "" : words[3]};
+                  .is_self = absl::StrContains(words[2], "myself"),
+                  .flags = std::string(absl::StripPrefix(words[2], "myself,")),
+                  .primary = words[3]};
   for (size_t i = kWordsBeforeSlots; i < words.size(); ++i) {
     if (!words[i].starts_with('[')) {
       node.slots |= slots::SlotSet::Parse(words[i]).value_or(slots::SlotSet());
@@ -41,20 +56,36 @@ ListedNode ParseListedNode(const std::vector<std::string>& words, const std::str
   return node;
 }
 
+Layout::Self DescribeSelf(const ListedNode& own, const std::vector<ListedNode>& nodes) {
+  Layout::Self self{.id = own.id, .bus_port = own.bus_port, .slots = own.slots};
+  self.replicas = std::ranges::count(nodes, own.id, &ListedNode::primary);
+  for (const auto& [slot, id] : own.leaving) {
+    const auto target = std::ranges::find(nodes, id, &ListedNode::id);
+    if (target != nodes.end() && target->address.port != 0) self.leaving[slot] = target->address;
+  }
+  return self;
+}
+
 }  // namespace
 
-std::vector<ListedNode> ParseClusterNodes(const std::string& text, const std::string& asked_host) {
+Layout ParseClusterNodes(const std::string& text, const std::string& asked_host) {
   std::vector<ListedNode> nodes;
-  bool has_myself = false;
   for (const absl::string_view line : absl::StrSplit(text, '\n')) {
     const std::vector<std::string> words = absl::StrSplit(line, ' ');
-    if (words.size() < kWordsBeforeSlots) continue;
-    const bool myself = absl::StrContains(words[2], "myself");
-    nodes.insert(myself ? nodes.begin() : nodes.end(), ParseListedNode(words, asked_host));
-    has_myself = has_myself || myself;
+    if (words.size() >= kWordsBeforeSlots) nodes.push_back(ParseListedNode(words, asked_host));
   }
-  if (!has_myself) nodes.clear();
-  return nodes;
+  Layout layout{{.clustered = true}};
+  for (const ListedNode& node : nodes) {
+    layout.members.push_back(node.id);
+    if (node.is_self) layout.self = DescribeSelf(node, nodes);
+    if (node.flags != "master" && node.slots.empty()) continue;
+    layout.shards.push_back({.slots = node.slots, .primary = node.address});
+    for (const ListedNode& other : nodes) {
+      if (other.primary == node.id && other.flags == "slave")
+        layout.shards.back().replicas.push_back(other.address);
+    }
+  }
+  return layout;
 }
 
 }  // namespace slotmesh::admin

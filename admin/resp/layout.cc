@@ -7,6 +7,8 @@
 #include "absl/types/span.h"
 #include "admin/resp/backup_calls.h"
 #include "admin/resp/cause.h"
+#include "admin/resp/cluster_nodes.h"
+#include "admin/view/info_fields.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
@@ -43,13 +45,8 @@ bool IsStandalone(RespClient& client, const std::string& error) {
   if (CauseOfReply(error) == Cause::kNoCluster) return true;
   if (!error.starts_with("ERR ")) return false;
   const absl::StatusOr<node::ReplyValue> info = client.Ask({"INFO", "cluster"});
-  return info.ok() && !info->is_error() && !absl::StrContains(info->text, "cluster_enabled:1");
-}
-
-}  // namespace
-
-Layout LayoutOfOneServer(const HostPort& server) {
-  return {.shards = {{.slots = slots::SlotSet::All(), .primary = server}}};
+  return info.ok() && !info->is_error() &&
+         InfoNumber(ParseInfoFields(info->text), "cluster_enabled") == 0;
 }
 
 absl::StatusOr<Layout> ReadClientLayout(const HostPort& asked, RespClient& client) {
@@ -59,7 +56,7 @@ absl::StatusOr<Layout> ReadClientLayout(const HostPort& asked, RespClient& clien
     if (IsStandalone(client, ranges->text)) return LayoutOfOneServer(asked);
     return RefusalOf(ranges->text, ToText(asked) + " says: ");
   }
-  Layout layout{.clustered = true};
+  Layout layout{{.clustered = true}};
   for (const node::ReplyValue& range : ranges->elements) {
     if (!AddRange(range, asked, &layout)) {
       return absl::DataLossError(
@@ -71,7 +68,7 @@ absl::StatusOr<Layout> ReadClientLayout(const HostPort& asked, RespClient& clien
 }
 
 absl::StatusOr<Layout> ReadBackupLayout(const HostPort& asked, RespClient& client) {
-  ASSIGN_OR_RETURN(Layout layout, AskForRecord<Layout>(asked, client, "LAYOUT"));
+  ASSIGN_OR_RETURN(backup::Layout layout, AskForRecord<backup::Layout>(asked, client, "LAYOUT"));
   const auto complete = [&asked](HostPort& address) {
     if (address.host.empty()) address.host = asked.host;
     if (address.port == 0) address.port = asked.port;
@@ -80,7 +77,41 @@ absl::StatusOr<Layout> ReadBackupLayout(const HostPort& asked, RespClient& clien
     complete(shard.primary);
     std::ranges::for_each(shard.replicas, complete);
   }
-  return layout;
+  return Layout{std::move(layout)};
+}
+
+absl::StatusOr<Layout> ReadOperatorLayout(const HostPort& asked, RespClient& client) {
+  const absl::StatusOr<node::ReplyValue> nodes = client.Ask({"CLUSTER", "NODES"});
+  if (!nodes.ok()) return About(asked, nodes.status());
+  if (nodes->is_error()) {
+    // A single port gives this command the same reply as a standalone node.
+    const bool single = CauseOf(*nodes) == Cause::kNoCluster && IsSinglePort(client);
+    return single ? SinglePortError(asked, client) : FromError(asked, nodes->text);
+  }
+  Layout layout = ParseClusterNodes(nodes->text, asked.host);
+  if (layout.self.bus_port != 0) return layout;
+  return About(asked,
+               absl::FailedPreconditionError("its CLUSTER NODES does not say where its bus is"));
+}
+
+}  // namespace
+
+absl::StatusOr<Layout> ReadLayout(const HostPort& asked, RespClient& client, LayoutRights rights) {
+  if (rights == LayoutRights::kApplication) return ReadClientLayout(asked, client);
+  if (rights == LayoutRights::kBackup) return ReadBackupLayout(asked, client);
+  return ReadOperatorLayout(asked, client);
+}
+
+Layout LayoutOfOneServer(const HostPort& server) {
+  return {{.shards = {{.slots = slots::SlotSet::All(), .primary = server}}}};
+}
+
+std::vector<HostPort> Layout::PrimariesWithSlots() const {
+  std::vector<HostPort> primaries;
+  for (const backup::ShardLayout& shard : shards) {
+    if (!shard.slots.empty()) primaries.push_back(shard.primary);
+  }
+  return primaries;
 }
 
 absl::StatusOr<Layout> LayoutFinder::Ask() {
@@ -90,7 +121,8 @@ absl::StatusOr<Layout> LayoutFinder::Ask() {
   absl::Status first;
   for (const HostPort& member : std::vector(members_)) {
     absl::StatusOr<RespClient> client = open_(member);
-    absl::StatusOr<Layout> layout = client.ok() ? read_(member, *client) : client.status();
+    absl::StatusOr<Layout> layout =
+        client.ok() ? ReadLayout(member, *client, rights_) : client.status();
     first.Update(layout.status());
     if (!layout.ok()) continue;
     members_ = {member};

@@ -1,11 +1,14 @@
-// Learns through the client port which server has which slots. Calls block.
+// The one place that learns through a client port which server has which slots. Calls block.
 //
-// There are two requests, because their users have different rights. Both give a Layout with
-// complete addresses, in which a server outside cluster mode has all slots.
+// Callers state their user's rights, and ReadLayout() chooses the request. No single request serves
+// them all, because the manuals of earlier releases grant each kind of user another one.
 #ifndef SLOTMESH_ADMIN_RESP_LAYOUT_H_
 #define SLOTMESH_ADMIN_RESP_LAYOUT_H_
 
 #include <array>
+#include <cstddef>
+#include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -15,24 +18,46 @@
 #include "admin/repository/records.h"
 #include "admin/resp/locate.h"
 #include "slots/ids.h"
+#include "slots/slot_set.h"
 
 namespace slotmesh::admin {
 
-using backup::Layout;
+enum class LayoutRights : uint8_t {
+  // CLUSTER SLOTS: the only request of a user who compares, also on Redis and Valkey.
+  kApplication,
+  // SERVERBACKUP LAYOUT: the only request of a backup user. It adds whole databases and moves.
+  kBackup,
+  // CLUSTER NODES: the only request that an administrator must have. It adds `self` and `members`.
+  kOperator,
+};
 
-// `client` leads to `asked`.
-using ReadLayout = absl::StatusOr<Layout> (*)(const HostPort& asked, RespClient& client);
-// Sends CLUSTER SLOTS, which Redis and Valkey have too, and every application may send. The result
-// has no ids, whole databases or moves.
-absl::StatusOr<Layout> ReadClientLayout(const HostPort& asked, RespClient& client);
-// Sends SERVERBACKUP LAYOUT, which needs only the right to take backups.
-absl::StatusOr<Layout> ReadBackupLayout(const HostPort& asked, RespClient& client);
+// All addresses are complete. A server outside cluster mode has all slots.
+struct Layout : backup::Layout {
+  // The server that has answered.
+  struct Self {
+    std::string id;
+    uint16_t bus_port = 0;
+    slots::SlotSet slots;
+    size_t replicas = 0;                      // Includes those that have failed.
+    std::map<slots::Slot, HostPort> leaving;  // Slots that move key by key, with their targets.
+  };
+
+  std::vector<HostPort> PrimariesWithSlots() const;
+
+  Self self = {};
+  std::vector<std::string> members = {};  // Their ids.
+};
+
+// `client` leads to `asked`. With kOperator, it has the errors of Locate(), so a server outside
+// cluster mode fails.
+absl::StatusOr<Layout> ReadLayout(const HostPort& asked, RespClient& client, LayoutRights rights);
 
 // Follows the layout of a cluster, also after the first member has failed. Thread-compatible.
 class LayoutFinder {
  public:
-  LayoutFinder(const HostPort& seed, OpenConnection open, ReadLayout read = ReadBackupLayout)
-      : seed_(seed), members_{seed}, open_(std::move(open)), read_(read) {}
+  LayoutFinder(const HostPort& seed, OpenConnection open,
+               LayoutRights rights = LayoutRights::kBackup)
+      : seed_(seed), members_{seed}, open_(std::move(open)), rights_(rights) {}
 
   absl::StatusOr<Layout> Ask();
   // The node that has answered last.
@@ -42,7 +67,7 @@ class LayoutFinder {
   HostPort seed_;
   std::vector<HostPort> members_;
   OpenConnection open_;
-  ReadLayout read_;
+  LayoutRights rights_;
 };
 
 // A layout as a table for routing keys.

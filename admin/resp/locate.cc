@@ -12,8 +12,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/strip.h"
 #include "admin/resp/cause.h"
+#include "admin/resp/layout.h"
 #include "admin/view/member_name.h"
 #include "slots/base/host_port.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -43,21 +45,6 @@ std::map<std::string, std::string> AskConfig(RespClient& client,
                                              const std::vector<std::string>& request) {
   const auto reply = client.Ask(request);
   return ConfigPairs(reply.value_or(node::ReplyValue()));
-}
-
-absl::Status SinglePortError(const HostPort& node, RespClient& client) {
-  std::string message =
-      absl::StrCat(ToText(node), " is the single port of a cluster: name a member's ordinary port");
-  // The owner of database 0 answers. Its ports apply only if it has the port that was dialed.
-  std::map<std::string, std::string> config =
-      AskConfig(client, {"CONFIG", "GET", "port", "tls-port", "single-port", "single-tls-port"});
-  for (const std::string name : {"port", "tls-port"}) {
-    uint16_t port = 0;
-    if (config["single-" + name] == absl::StrCat(node.port) && ParsePort(config[name], &port)) {
-      absl::StrAppend(&message, ", such as ", ToText({node.host, port}));
-    }
-  }
-  return WithCause(absl::FailedPreconditionError(message), Cause::kSinglePort);
 }
 
 // The port on which the bus listens. Absent if the node announces that port, or does not say.
@@ -163,27 +150,27 @@ absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& l
   return FromError(node, reply->text, login.advice);
 }
 
-absl::StatusOr<std::vector<ListedNode>> AskClusterNodes(const HostPort& node, RespClient& client) {
-  auto nodes = client.Ask({"CLUSTER", "NODES"});
-  if (!nodes.ok()) return About(node, nodes.status());
-  if (!nodes->is_error()) {
-    std::vector<ListedNode> listed = ParseClusterNodes(nodes->text, node.host);
-    if (!listed.empty() && listed[0].bus_port != 0) return listed;
-    return About(node,
-                 absl::FailedPreconditionError("its CLUSTER NODES does not say where its bus is"));
+absl::Status SinglePortError(const HostPort& node, RespClient& client) {
+  std::string message =
+      absl::StrCat(ToText(node), " is the single port of a cluster: name a member's ordinary port");
+  // The owner of database 0 answers. Its ports apply only if it has the port that was dialed.
+  std::map<std::string, std::string> config =
+      AskConfig(client, {"CONFIG", "GET", "port", "tls-port", "single-port", "single-tls-port"});
+  for (const std::string name : {"port", "tls-port"}) {
+    uint16_t port = 0;
+    if (config["single-" + name] == absl::StrCat(node.port) && ParsePort(config[name], &port)) {
+      absl::StrAppend(&message, ", such as ", ToText({node.host, port}));
+    }
   }
-  absl::Status error = FromError(node, nodes->text);
-  // A single port gives this command the same reply as a standalone node.
-  return StandaloneNodeIn(error) && IsSinglePort(client) ? SinglePortError(node, client) : error;
+  return WithCause(absl::FailedPreconditionError(message), Cause::kSinglePort);
 }
 
 absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& open,
                                     bool want_secret) {
   auto client = open(node);
   if (!client.ok()) return client.status();
-  const auto nodes = AskClusterNodes(node, *client);
-  if (!nodes.ok()) return nodes.status();
-  NodeLocation location{.id = nodes->front().id, .bus_port = nodes->front().bus_port};
+  ASSIGN_OR_RETURN(const Layout layout, ReadLayout(node, *client, LayoutRights::kOperator));
+  NodeLocation location{.id = layout.self.id, .bus_port = layout.self.bus_port};
   const auto user = client->Ask({"SERVERADMIN", "WHOAMI"});
   if (user.ok() && !user->is_error()) location.user = user->text;
   std::map<std::string, std::string> config =

@@ -7,11 +7,9 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
-#include "admin/resp/cluster_nodes.h"
 #include "admin/resp/resp_client.h"
 #include "admin/view/address.h"
 #include "node/tls/tls.h"
@@ -48,9 +46,6 @@ absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& l
                                       absl::Duration timeout,
                                       std::unique_ptr<node::TlsSession> tls);
 
-// Has the errors of Locate(). The node itself is the first of the result.
-absl::StatusOr<std::vector<ListedNode>> AskClusterNodes(const HostPort& node, RespClient& client);
-
 // What a node tells about itself on its client port.
 struct NodeLocation {
   std::string id;
@@ -62,7 +57,7 @@ struct NodeLocation {
   std::optional<std::string> secret;  // Its cluster-secret, if it lets this client see it.
   std::optional<std::string> user;    // This client's. Absent if it cannot use SERVERADMIN.
 };
-// Asks CLUSTER NODES, and CONFIG GET cluster-secret if `want_secret`. UNAVAILABLE if nobody
+// Reads the layout, and CONFIG GET cluster-secret if `want_secret`. UNAVAILABLE if nobody
 // answers, UNAUTHENTICATED if a password is needed, RESOURCE_EXHAUSTED if the node is busy or at
 // maxclients, FAILED_PRECONDITION if it is no node of a cluster.
 absl::StatusOr<NodeLocation> Locate(const HostPort& node, const OpenConnection& open,
@@ -73,6 +68,8 @@ absl::Status StandaloneError(const HostPort& node);
 std::optional<HostPort> StandaloneNodeIn(const absl::Status& error);
 // REQUIRES: `client` leads to a slotmesh node.
 bool IsSinglePort(RespClient& client);
+// Advises the ordinary port instead of the single port `node`, to which `client` leads.
+absl::Status SinglePortError(const HostPort& node, RespClient& client);
 
 }  // namespace slotmesh::admin
 

@@ -49,7 +49,7 @@ class Restorer {
   absl::StatusOr<bool> MayExist(const SavedKeys::Key& key, const Place& place);
   // As DestinationRoom::ArrivalAt(). Also null if the restore needs no forecast.
   Arrival* ArrivalOf(const SavedKeys::Key& key);
-  Arrival* ArrivalOfDatabase(slots::WholeDatabase saved, const backup::Layout& layout);
+  Arrival* ArrivalOfDatabase(slots::WholeDatabase saved, const Layout& layout);
   absl::Status CheckEvictions();
   absl::Status ChooseKind();
   absl::Status CheckValue(const SavedKeys::Key& key, const Place& place);
@@ -101,7 +101,7 @@ absl::StatusOr<bool> Restorer::MayExist(const SavedKeys::Key& key, const Place& 
 
 Arrival* Restorer::ArrivalOf(const SavedKeys::Key& key) {
   if (options_.accept_data_loss && !options_.dry_run) return nullptr;
-  const std::optional<backup::Layout>& layout = target_.layout();
+  const std::optional<Layout>& layout = target_.layout();
   if (key.whole == nullptr || !layout.has_value() || !layout->clustered)
     return room_.ArrivalAt(key.database, key.hash_slot.value_or(0));
   const auto [known, is_new] = whole_arrivals_.try_emplace(key.whole);
@@ -110,7 +110,7 @@ Arrival* Restorer::ArrivalOf(const SavedKeys::Key& key) {
 }
 
 // The owner of a new database is known only if there is one shard.
-Arrival* Restorer::ArrivalOfDatabase(slots::WholeDatabase saved, const backup::Layout& layout) {
+Arrival* Restorer::ArrivalOfDatabase(slots::WholeDatabase saved, const Layout& layout) {
   const auto present = std::ranges::find(layout.databases, saved.name, &slots::WholeDatabase::name);
   const bool exists = present != layout.databases.end();
   if (exists) saved.limit = present->limit;

@@ -13,7 +13,7 @@ absl::Status RestoreTarget::Inspect() {
   if (!clustered.ok()) return clustered.status();
   clustered_ = *clustered;
   // A user without the right to SERVERBACKUP can still restore keys.
-  absl::StatusOr<backup::Layout> layout = finder_.Ask();
+  absl::StatusOr<Layout> layout = finder_.Ask();
   if (absl::IsUnavailable(layout.status())) return layout.status();
   why_no_layout_ = layout.status();
   if (layout.ok()) layout_ = *std::move(layout);
@@ -31,7 +31,7 @@ std::map<std::string, uint64_t> RestoreTarget::CountEvictions() {
 }
 
 absl::StatusOr<RespClient> RestoreTarget::OpenDatabase(const slots::DatabaseName& name) {
-  const absl::StatusOr<backup::Layout> layout = finder_.Ask();
+  const absl::StatusOr<Layout> layout = finder_.Ask();
   if (!layout.ok()) return layout.status();
   const auto database = std::ranges::find(layout->databases, name, &slots::WholeDatabase::name);
   for (const backup::ShardLayout& shard : layout->shards) {

@@ -41,7 +41,7 @@ class RestoreTarget {
   // False for a standalone server and for a single port.
   bool clustered() const { return clustered_; }
   // As of Inspect(). Absent for a single port, an older release and another server.
-  const std::optional<backup::Layout>& layout() const { return layout_; }
+  const std::optional<Layout>& layout() const { return layout_; }
   const absl::Status& why_no_layout() const { return why_no_layout_; }
   bool takes_whole_databases() const { return layout_.has_value() && layout_->clustered; }
   bool HasDatabase(const slots::DatabaseName& name) const;
@@ -61,7 +61,7 @@ class RestoreTarget {
   ClusterWriter writer_;
   LayoutFinder finder_;
   bool clustered_ = false;
-  std::optional<backup::Layout> layout_;
+  std::optional<Layout> layout_;
   absl::Status why_no_layout_;
   // The last used comes last.
   std::vector<std::pair<slots::DatabaseName, std::unique_ptr<ClusterWriter>>> database_writers_;

@@ -135,11 +135,12 @@ absl::StatusOr<RespClient> ClusterClient::OpenPort(const wire::Node& member) con
   const bool named = member.id() == entry_id_ && (options_.bus.empty() || options_.node_given);
   if (named && announced.value_or(HostPort()) != session_.node) {
     absl::StatusOr<RespClient> client = (*open_)(session_.node);
-    const auto nodes = client.ok() ? AskClusterNodes(session_.node, *client) : client.status();
-    if (nodes.ok() && nodes->front().id == member.id()) return client;
-    if (absl::IsDeadlineExceeded(nodes.status())) return nodes.status();
+    const auto layout =
+        client.ok() ? ReadLayout(session_.node, *client, LayoutRights::kOperator) : client.status();
+    if (layout.ok() && layout->self.id == member.id()) return client;
+    if (absl::IsDeadlineExceeded(layout.status())) return layout.status();
     // A node that refuses to name itself, as a busy one does, counts as the entry.
-    if (!ReplyIn(nodes.status()).empty()) return (*open_)(session_.node);
+    if (!ReplyIn(layout.status()).empty()) return (*open_)(session_.node);
   }
   return announced.ok() ? (*open_)(*announced) : announced.status();
 }

@@ -5,6 +5,9 @@
 // which may be a tunnel, as long as that same member answers there. It reaches the others at the
 // addresses that they announce.
 //
+// The list is part of the Status RPC's report, and no Layout (admin/resp/layout.h). A caller who
+// has only the secret, or whose entry is blocked, cannot use a client port.
+//
 // Calls block. Const methods may run on several threads at once, each for another member.
 #ifndef SLOTMESH_ADMIN_SESSION_CLUSTER_CLIENT_H_
 #define SLOTMESH_ADMIN_SESSION_CLUSTER_CLIENT_H_

@@ -55,14 +55,12 @@ absl::Status CheckCandidate(const Candidate& candidate, const ConnectOptions& op
   const HostPort& address = candidate.address;
   ASSIGN_OR_RETURN(const OpenConnection open, ClientPorts(options));
   ASSIGN_OR_RETURN(RespClient client, open(address));
-  if (options.read_layout != nullptr && candidate.id.empty()) {
-    ASSIGN_OR_RETURN(const Layout layout, options.read_layout(address, client));
-    return layout.clustered || IsSinglePort(client) ? absl::OkStatus() : StandaloneError(address);
-  }
-  ASSIGN_OR_RETURN(const std::vector<ListedNode> nodes, AskClusterNodes(address, client));
-  if (candidate.id.empty() || nodes[0].id == candidate.id) return absl::OkStatus();
+  const LayoutRights rights = candidate.id.empty() ? options.rights : LayoutRights::kOperator;
+  ASSIGN_OR_RETURN(const Layout layout, ReadLayout(address, client, rights));
+  if (!layout.clustered && !IsSinglePort(client)) return StandaloneError(address);
+  if (candidate.id.empty() || layout.self.id == candidate.id) return absl::OkStatus();
   return absl::FailedPreconditionError(absl::StrCat("member ", candidate.id, " was at ",
-                                                    ToText(address), ", but node ", nodes[0].id,
+                                                    ToText(address), ", but node ", layout.self.id,
                                                     " answers there now (see: slotmesh check)"));
 }
 

@@ -5,7 +5,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "admin/resp/layout.h"
 #include "admin/view/info_fields.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -41,10 +43,9 @@ absl::Status Empty(const Newcomer& node, const OpenConnection& open) {
 absl::StatusOr<Newcomer> InspectNewcomer(const HostPort& address, const OpenConnection& open) {
   auto client = open(address);
   if (!client.ok()) return client.status();
-  const auto nodes = AskClusterNodes(address, *client);
-  if (!nodes.ok()) return nodes.status();
-  Newcomer newcomer{.address = address, .id = nodes->front().id, .slots = nodes->front().slots};
-  for (const ListedNode& node : *nodes) newcomer.members.push_back(node.id);
+  ASSIGN_OR_RETURN(const Layout layout, ReadLayout(address, *client, LayoutRights::kOperator));
+  Newcomer newcomer{.address = address, .id = layout.self.id, .slots = layout.self.slots};
+  newcomer.members = layout.members;
   const auto keyspace = client->Ask({"INFO", "keyspace"});
   if (!keyspace.ok()) return keyspace.status();
   if (!keyspace->is_error()) newcomer.keys = InfoKeys(ParseInfoFields(keyspace->text));

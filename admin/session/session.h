@@ -31,9 +31,8 @@ struct ConnectOptions {
   std::string tls_key_file;
   std::string tls_ca_file;
   bool tls = false;  // Clients, too, speak TLS with the node.
-  // ChooseNode() tests each of several addresses with the subcommand's own request for the layout,
-  // so that the choice needs no further right. Null: CLUSTER NODES.
-  ReadLayout read_layout = nullptr;
+  // ChooseNode() tests each of several addresses within the subcommand's own rights.
+  LayoutRights rights = LayoutRights::kOperator;
   std::string subcommand;  // Such as "users set", for the events of its changes.
   double timeout_seconds = 10;
 

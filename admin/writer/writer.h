@@ -113,7 +113,7 @@ class ClusterWriter {
   absl::Status NameKey(const KeyState& state, const absl::Status& status) const;
 
   const Environment env_;
-  LayoutFinder finder_{env_.member, env_.open, ReadClientLayout};
+  LayoutFinder finder_{env_.member, env_.open, LayoutRights::kApplication};
   std::optional<Routes> routes_;
   std::map<int, OwnerLink> owners_;  // By their index in routes_.
   Batch batch_;

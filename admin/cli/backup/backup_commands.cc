@@ -59,7 +59,7 @@ struct BackupArguments {
 absl::StatusOr<std::pair<HostPort, OpenConnection>> SourceOfBackup(const Invocation& cli) {
   ConnectOptions options = cli.connect;
   options.login.verify = true;
-  options.read_layout = ReadBackupLayout;
+  options.rights = LayoutRights::kBackup;
   const absl::StatusOr<HostPort> member = ChooseNode(options, cli.environment);
   if (!member.ok()) return member.status();
   const absl::StatusOr<OpenConnection> open = ClientPorts(options);
