@@ -15,7 +15,6 @@ cc_folder(
         "//node/persist",
         "//node/replication",
         "//node/resp",
-        "//node/threads",
         "//slots",
         "@absl",
     ],

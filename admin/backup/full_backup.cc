@@ -1,8 +1,8 @@
 #include "admin/backup/full_backup.h"
 
 #include <algorithm>
+#include <memory>
 #include <mutex>
-#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -15,9 +15,10 @@
 #include "admin/repository/names.h"
 #include "admin/repository/stored_file.h"
 #include "admin/resp/backup_calls.h"
+#include "admin/resp/fan_out.h"
 #include "admin/resp/layout.h"
 #include "admin/session/advice.h"
-#include "node/threads/in_parallel.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -49,7 +50,7 @@ class FullBackupRun {
  private:
   struct Job {
     SlotCover::Need need;
-    std::optional<ShardSnapshot> snapshot = {};
+    std::unique_ptr<ShardSnapshot> snapshot = {};
     backup::FullPart part = {};
     int64_t before_ms = 0;  // These two enclose the snapshot's moment, by the tool's clock.
     int64_t after_ms = 0;
@@ -62,7 +63,7 @@ class FullBackupRun {
   absl::Status CoverAllSlots(LayoutFinder& finder);
   // Returns the error of a job that another round may repair in *passing.
   absl::Status RunRound(const std::vector<SlotCover::Need>& needs, absl::Status* passing);
-  void Begin(Job& job) const;
+  Job Begin(const SlotCover::Need& need) const;
   absl::Status CheckSource(const backup::ShardState& state) const;
   absl::Status Copy(Job& job);
   // Reports the progress, and waits as the rate limit demands.
@@ -84,7 +85,8 @@ class FullBackupRun {
   absl::Time paid_until_ = absl::InfinitePast();
 };
 
-void FullBackupRun::Begin(Job& job) const {
+FullBackupRun::Job FullBackupRun::Begin(const SlotCover::Need& need) const {
+  Job job{need};
   const backup::ShardLayout& shard = *job.need.shard;
   ShardSnapshot::Wish wish{.primary = shard.primary};
   for (const HostPort& replica : shard.replicas) {
@@ -97,12 +99,13 @@ void FullBackupRun::Begin(Job& job) const {
   absl::StatusOr<ShardSnapshot> snapshot = ShardSnapshot::Begin(wish, options_.open, environment_);
   job.after_ms = NowMillis() + 1;
   job.status = snapshot.status();
-  if (!snapshot.ok()) return;
+  if (!snapshot.ok()) return job;
   job.part = {.node = ToText(snapshot->node()),
               .ms = snapshot->ms(),
               .state = snapshot->state(),
               .overlay = job.need.overlay};
-  job.snapshot.emplace(*std::move(snapshot));
+  job.snapshot = std::make_unique<ShardSnapshot>(*std::move(snapshot));
+  return job;
 }
 
 absl::Status FullBackupRun::CheckSource(const backup::ShardState& state) const {
@@ -133,6 +136,8 @@ void FullBackupRun::Advance(Job& job, size_t bytes, const backup::SnapshotProgre
 }
 
 absl::Status FullBackupRun::Copy(Job& job) {
+  const std::unique_ptr<ShardSnapshot> snapshot = std::move(job.snapshot);  // Ends with the copy.
+  if (job.part.slots.empty()) return absl::OkStatus();
   absl::StatusOr<backup::Repository> repository = options_.open_repository();
   job.target_failed = !repository.ok();
   if (!repository.ok()) return repository.status();
@@ -145,7 +150,7 @@ absl::Status FullBackupRun::Copy(Job& job) {
   };
   const size_t piece_bytes = backup::PieceBytesFor(options_.bytes_per_second);
   const absl::Status read =
-      job.snapshot->Read([&](std::string_view bytes, const backup::SnapshotProgress& progress) {
+      snapshot->Read([&](std::string_view bytes, const backup::SnapshotProgress& progress) {
         job.part.file.keys = progress.keys;
         Advance(job, bytes.size(), progress);
         absl::Status stored = !piece.empty() && piece.size() + bytes.size() > piece_bytes
@@ -168,12 +173,8 @@ void FullBackupRun::Discard() {
 
 absl::Status FullBackupRun::RunRound(const std::vector<SlotCover::Need>& needs,
                                      absl::Status* passing) {
-  std::vector<Job> jobs(needs.size());
+  std::vector<Job> jobs = FanOut(needs, [this](const auto& need) { return Begin(need); });
   std::vector<Job*> begun;
-  node::InParallel(jobs.size(), [&](size_t i) {
-    jobs[i].need = needs[i];
-    Begin(jobs[i]);
-  });
   for (Job& job : jobs) {
     if (!job.status.ok()) continue;
     if (absl::Status own = CheckSource(job.part.state); !own.ok()) return own;
@@ -185,13 +186,9 @@ absl::Status FullBackupRun::RunRound(const std::vector<SlotCover::Need>& needs,
     job->part.slots = cover_.Claim(job->need, job->part.state);
     job->part.file.name = absl::StrCat(folder_, "/", ++files_);
   }
-  node::InParallel(
-      begun.size(),
-      [&](size_t i) {
-        if (!begun[i]->part.slots.empty()) begun[i]->status = Copy(*begun[i]);
-        begun[i]->snapshot.reset();
-      },
-      kShardsAtOnce);
+  const auto copy = [this](Job* job) { return Copy(*job); };
+  const std::vector<absl::Status> copied = FanOut(begun, copy, kShardsAtOnce);
+  for (size_t i = 0; i < begun.size(); ++i) begun[i]->status = copied[i];
   absl::Status fatal;
   for (const Job& job : jobs) {
     if (job.status.ok() && job.part.slots.empty()) continue;
@@ -243,21 +240,14 @@ absl::Status FullBackupRun::CoverAllSlots(LayoutFinder& finder) {
 }
 
 absl::StatusOr<StoredBackup> FullBackupRun::Run(LayoutFinder& finder) {
-  absl::StatusOr<RespClient> client = options_.open(finder.member());
-  auto record = client.ok()
-                    ? AskForRecord<backup::ClusterRecord>(finder.member(), *client, "CONFIG")
-                    : client.status();
-  if (!record.ok()) return record.status();
-  manifest_.record = *std::move(record);
+  ASSIGN_OR_RETURN(RespClient client, options_.open(finder.member()));
+  ASSIGN_OR_RETURN(manifest_.record,
+                   AskForRecord<backup::ClusterRecord>(finder.member(), client, "CONFIG"));
   if (!options_.accepts_other_source) {
-    absl::StatusOr<std::vector<std::string>> ids = backup::ReadClusterIds(repository_);
-    if (!ids.ok()) return ids.status();
-    cluster_ids_ = *std::move(ids);
+    ASSIGN_OR_RETURN(cluster_ids_, backup::ReadClusterIds(repository_));
   }
-  absl::Status status = CoverAllSlots(finder);
-  if (status.ok())
-    status = repository_.Put(backup::ManifestName(folder_), backup::ToJson(manifest_));
-  if (!status.ok()) return status;
+  RETURN_IF_ERROR(CoverAllSlots(finder));
+  RETURN_IF_ERROR(repository_.Put(backup::ManifestName(folder_), backup::ToJson(manifest_)));
   return StoredBackup{repository_.Locate(folder_), manifest_};
 }
 

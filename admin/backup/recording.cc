@@ -6,6 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "admin/resp/fan_out.h"
 #include "admin/rpc/config_edits.h"
 #include "admin/store/object_store.h"
 #include "admin/view/info_fields.h"
@@ -17,16 +18,11 @@ absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
   const absl::StatusOr<Layout> layout = finder_.Ask();
   if (!layout.ok()) return layout.status();
   std::vector<RecorderInfo> recorders;
-  for (const backup::ShardLayout& shard : layout->shards) {
-    if (shard.slots.empty()) continue;
-    const HostPort node = shard.primary;
-    absl::StatusOr<RespClient> client = open_(node);
-    const absl::StatusOr<node::ReplyValue> info =
-        client.ok() ? client->Ask({"INFO", "persistence", "replication"}) : client.status();
-    if (!info.ok() && skips_silent_) continue;
-    if (!client.ok()) return client.status();
-    if (absl::Status asked = StatusOfReply(node, info); !asked.ok()) return asked;
-    InfoFields fields = ParseInfoFields(info->text);
+  for (const auto& [node, status, info] :
+       AskServers(layout->PrimariesWithSlots(), open_, {"INFO", "persistence", "replication"})) {
+    if (skips_silent_ && !status.ok() && !info.is_error()) continue;
+    RETURN_IF_ERROR(status);
+    InfoFields fields = ParseInfoFields(info.text);
     RecorderInfo& one = recorders.emplace_back(
         RecorderInfo{node, fields["backup_state"], fields["backup_target"], fields["backup_error"],
                      fields["backup_base_in_progress"] == "1"});
@@ -42,21 +38,17 @@ absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
 
 absl::Status Recording::Demand(const std::vector<RecorderInfo>& recorders,
                                const std::string& subcommand) const {
-  absl::Status status;
-  for (const RecorderInfo& one : recorders) {
-    absl::StatusOr<RespClient> client = open_(one.node);
-    status.Update(client.ok() ? StatusOfReply(one.node, client->Ask({"SERVERBACKUP", subcommand}))
-                              : client.status());
-  }
-  return status;
+  const auto demand = [&](const RecorderInfo& one) {
+    return AskServer(one.node, open_, {"SERVERBACKUP", subcommand}).status;
+  };
+  for (const absl::Status& status : FanOut(recorders, demand)) RETURN_IF_ERROR(status);
+  return absl::OkStatus();
 }
 
 absl::StatusOr<Recording::Settings> Recording::AskSettings() const {
-  absl::StatusOr<RespClient> client = open_(finder_.member());
-  if (!client.ok()) return client.status();
-  const absl::StatusOr<node::ReplyValue> pairs = client->Ask({"CONFIG", "GET", "backup-*"});
-  if (absl::Status asked = StatusOfReply(finder_.member(), pairs); !asked.ok()) return asked;
-  const std::map<std::string, std::string> values = ConfigPairs(*pairs);
+  const ServerReply pairs = AskServer(finder_.member(), open_, {"CONFIG", "GET", "backup-*"});
+  RETURN_IF_ERROR(pairs.status);
+  const std::map<std::string, std::string> values = ConfigPairs(pairs.reply);
   return Settings(values.begin(), values.end());
 }
 

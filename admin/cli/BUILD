@@ -30,7 +30,6 @@ cc_folder(
         "//node/persist",
         "//node/process",
         "//node/resp",
-        "//node/threads",
         "//slots",
         "@absl",
         "@nlohmann_json",

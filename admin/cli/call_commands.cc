@@ -11,6 +11,7 @@
 #include "admin/cli/commands.h"
 #include "admin/cli/render_reply.h"
 #include "admin/resp/cause.h"
+#include "admin/resp/fan_out.h"
 #include "admin/resp/layout.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
@@ -96,18 +97,16 @@ int CallMany(const Invocation& cli, const CallArguments& args) {
   const auto chosen = [&args](const wire::Node& node) {
     return args.all || (args.primaries && IsPrimary(node)) || (args.replicas && IsReplica(node));
   };
-  std::vector<NodeReply> replies(cluster->Members(chosen).size());
-  if (replies.empty())
+  const std::vector<const wire::Node*> members = cluster->Members(chosen);
+  if (members.empty())
     return cli.Fail(absl::FailedPreconditionError("the cluster has no such member"));
   // No member is named, so the first argument is the command's name.
   std::vector<std::string> words = {args.member};
   words.insert(words.end(), args.words.begin(), args.words.end());
-  cluster->ForEachMember(chosen, [&](const wire::Node& node, size_t i) {
-    const auto address = ClientAddressOf(node, AddressText(node), cli.connect);
-    replies[i] = address.ok()
-                     ? NodeReply{ToText(*address),
-                                 CheckedReply(AskNode(cluster->OpenPort(node), *address, words))}
-                     : NodeReply{AddressText(node), address.status()};
+  const auto replies = FanOut(members, [&](const wire::Node* node) -> NodeReply {
+    const auto address = ClientAddressOf(*node, AddressText(*node), cli.connect);
+    if (!address.ok()) return {AddressText(*node), address.status()};
+    return {ToText(*address), CheckedReply(AskNode(cluster->OpenPort(*node), *address, words))};
   });
   cli.environment.out(cli.json ? RepliesJson(replies)
                                : RepliesText(replies, cli.environment.out_terminal));

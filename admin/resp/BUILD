@@ -9,6 +9,7 @@ cc_folder(
         "//admin/repository",
         "//admin/view",
         "//node/resp",
+        "//node/threads",
         "//node/tls",
         "//slots",
         "@absl",

@@ -5,21 +5,21 @@
 #include <optional>
 
 #include "absl/strings/str_cat.h"
+#include "admin/resp/fan_out.h"
 #include "admin/view/info_fields.h"
 #include "node/resp/numbers.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
 
 // OK if each primary holds at most `limit`, or at most its own limit if that is absent.
 absl::Status CheckMemoryHeld(RestoreTarget& destination, std::optional<uint64_t> limit) {
-  const absl::StatusOr<std::vector<HostPort>> primaries = destination.writer().Primaries();
-  if (!primaries.ok()) return primaries.status();
-  for (const HostPort& primary : *primaries) {
-    absl::StatusOr<RespClient> client = destination.cluster().open(primary);
-    const auto info = client.ok() ? client->Ask({"INFO", "memory"}) : client.status();
-    if (absl::Status asked = StatusOfReply(primary, info); !asked.ok()) return asked;
-    const InfoFields fields = ParseInfoFields(info->text);
+  ASSIGN_OR_RETURN(const std::vector<HostPort> primaries, destination.writer().Primaries());
+  for (const auto& [primary, status, info] :
+       AskServers(primaries, destination.cluster().open, {"INFO", "memory"})) {
+    RETURN_IF_ERROR(status);
+    const InfoFields fields = ParseInfoFields(info.text);
     const uint64_t used = InfoNumber(fields, "used_memory");
     const uint64_t held = used - std::min(used, InfoNumber(fields, "mem_not_counted_for_evict"));
     const uint64_t allowed = limit.value_or(InfoNumber(fields, "maxmemory"));

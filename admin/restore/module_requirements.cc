@@ -3,37 +3,34 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "admin/resp/fan_out.h"
 #include "admin/rpc/wire_names.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
-
-absl::Status CheckModuleOn(const HostPort& member, const backup::RequiredModule& module,
-                           const RestoreTarget& destination) {
-  absl::StatusOr<RespClient> client = destination.cluster().open(member);
-  const auto loaded = client.ok() ? client->Ask({"MODULE", "LIST"}) : client.status();
-  if (absl::Status asked = StatusOfReply(member, loaded); !asked.ok()) return asked;
-  // Each module is listed as: name NAME ver VERSION ...
-  const auto suffices = [&module](const node::ReplyValue& one) {
-    return one.elements.size() >= 4 && one.elements[1].text == module.name &&
-           one.elements[3].integer >= module.min_version;
-  };
-  if (std::ranges::any_of(loaded->elements, suffices)) return absl::OkStatus();
-  return absl::NotFoundError(absl::StrCat("the module is missing or too old on ", ToText(member)));
-}
 
 absl::Status CheckRequirement(const backup::RequiredModule& module,
                               const RestoreTarget& destination) {
   if (!destination.clustered())
     return absl::FailedPreconditionError("the destination is no cluster");
-  absl::Status met;
+  std::vector<HostPort> members = destination.layout()->PrimariesWithSlots();
   for (const backup::ShardLayout& shard : destination.layout()->shards) {
-    if (shard.slots.empty()) continue;
-    met.Update(CheckModuleOn(shard.primary, module, destination));
-    for (const HostPort& replica : shard.replicas)
-      met.Update(CheckModuleOn(replica, module, destination));
+    if (!shard.slots.empty())
+      members.insert(members.end(), shard.replicas.begin(), shard.replicas.end());
   }
-  return met;
+  // Each module is listed as: name NAME ver VERSION ...
+  const auto suffices = [&module](const node::ReplyValue& one) {
+    return one.elements.size() >= 4 && one.elements[1].text == module.name &&
+           one.elements[3].integer >= module.min_version;
+  };
+  for (const auto& [member, status, loaded] :
+       AskServers(members, destination.cluster().open, {"MODULE", "LIST"})) {
+    RETURN_IF_ERROR(status);
+    if (std::ranges::none_of(loaded.elements, suffices))
+      return absl::NotFoundError("the module is missing or too old on " + ToText(member));
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "admin/resp/fan_out.h"
 #include "admin/session/advice.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -14,30 +16,21 @@ absl::Status RefuseModuleRecords(const std::string& why) {
       "Add --without-module-data to restore the keys without that data.");
 }
 
-absl::Status CheckTypesOn(const HostPort& primary, const std::set<std::string>& types,
-                          const RestoreTarget& target) {
-  absl::StatusOr<RespClient> client = target.cluster().open(primary);
-  if (!client.ok()) return client.status();
-  for (const std::string& type : types) {
-    const absl::StatusOr<node::ReplyValue> has = client->Ask({"SERVERBACKUP", "HASTYPE", type});
-    if (absl::Status asked = StatusOfReply(primary, has); !asked.ok()) return asked;
-    if (has->integer == 1) continue;
-    return WithAdvice(absl::FailedPreconditionError(
-                          absl::StrCat("nothing was restored, because ", ToText(primary),
-                                       " has no module with the data type ", type)),
-                      "Load that module on all nodes.");
-  }
-  return absl::OkStatus();
-}
-
 }  // namespace
 
 absl::Status CheckModuleTypes(const std::set<std::string>& types, const RestoreTarget& target) {
   if (types.empty() || !target.layout().has_value()) return absl::OkStatus();
-  for (const backup::ShardLayout& shard : target.layout()->shards) {
-    if (shard.slots.empty()) continue;
-    absl::Status checked = CheckTypesOn(shard.primary, types, target);
-    if (!checked.ok()) return checked;
+  const std::vector<HostPort> primaries = target.layout()->PrimariesWithSlots();
+  for (const std::string& type : types) {
+    for (const auto& [primary, status, has] :
+         AskServers(primaries, target.cluster().open, {"SERVERBACKUP", "HASTYPE", type})) {
+      RETURN_IF_ERROR(status);
+      if (has.integer == 1) continue;
+      return WithAdvice(absl::FailedPreconditionError(
+                            absl::StrCat("nothing was restored, because ", ToText(primary),
+                                         " has no module with the data type ", type)),
+                        "Load that module on all nodes.");
+    }
   }
   return absl::OkStatus();
 }

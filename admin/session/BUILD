@@ -12,7 +12,6 @@ cc_folder(
         "//admin/view",
         "//gossip/bus",
         "//node/resp",
-        "//node/threads",
         "//slots",
         "@absl",
     ],

@@ -6,7 +6,6 @@
 #include "admin/session/blocked_node.h"
 #include "admin/session/choose.h"
 #include "admin/session/connect.h"
-#include "node/threads/in_parallel.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
@@ -64,14 +63,6 @@ std::vector<const wire::Node*> ClusterClient::Members(Filter filter) const {
   std::vector<const wire::Node*> members = SortedByAddress(status_);
   std::erase_if(members, [&](const wire::Node* node) { return !filter(*node); });
   return members;
-}
-
-void ClusterClient::ForEachMember(Filter filter,
-                                  absl::FunctionRef<void(const wire::Node&, size_t)> visit,
-                                  size_t threads_max) const {
-  const std::vector<const wire::Node*> members = Members(filter);
-  node::InParallel(
-      members.size(), [&](size_t i) { visit(*members[i], i); }, threads_max);
 }
 
 ClusterClient::Connections& ClusterClient::ConnectionsOf(const wire::Node& member) const {

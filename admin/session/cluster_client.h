@@ -12,7 +12,6 @@
 #ifndef SLOTMESH_ADMIN_SESSION_CLUSTER_CLIENT_H_
 #define SLOTMESH_ADMIN_SESSION_CLUSTER_CLIENT_H_
 
-#include <cstddef>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -24,6 +23,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
+#include "admin/resp/fan_out.h"
 #include "admin/rpc/client.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/session.h"
@@ -53,7 +53,6 @@ class ClusterClient {
   using Filter = absl::FunctionRef<bool(const wire::Node&)>;
   // For one reply of the Admin service.
   static constexpr absl::Duration kMemberTimeout = absl::Seconds(1);
-  static constexpr size_t kThreadsMax = 256;
 
   // Knows no members before Refresh(). Borrows `options` and `environment`.
   ClusterClient(Session session, const ConnectOptions& options, const CliEnvironment& environment)
@@ -80,12 +79,8 @@ class ClusterClient {
   AdminClient& entry() const { return *session_.client; }
   const HostPort& entry_address() const { return session_.node; }
 
-  // Sorted by address. Points into status().
+  // Sorted by address. Points into status(). FanOut() asks them all.
   std::vector<const wire::Node*> Members(Filter filter) const;
-  // Visits Members(filter) in parallel, so that silent members share their timeouts. `visit` gets
-  // the index in that list too.
-  void ForEachMember(Filter filter, absl::FunctionRef<void(const wire::Node&, size_t)> visit,
-                     size_t threads_max = kThreadsMax) const;
 
   // The member's Admin service. The result lives as long as this object.
   absl::StatusOr<AdminClient*> AdminOf(const wire::Node& member,
@@ -103,11 +98,9 @@ class ClusterClient {
   std::vector<MemberReply<Reply>> CallEach(const AdminClient::Message& request,
                                            Filter filter = IsOnline) const {
     const auto asked = [&](const wire::Node& node) { return node.bus_port() != 0 && filter(node); };
-    std::vector<MemberReply<Reply>> replies(Members(asked).size());
-    ForEachMember(asked, [&](const wire::Node& node, size_t i) {
-      replies[i] = {&node, Call<Reply>(node, request)};
+    return FanOut(Members(asked), [&](const wire::Node* node) {
+      return MemberReply<Reply>{node, Call<Reply>(*node, request)};
     });
-    return replies;
   }
 
   // Limits the options' timeout for later connections to client ports.

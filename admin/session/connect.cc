@@ -7,10 +7,10 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "admin/resp/cause.h"
+#include "admin/resp/fan_out.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/view/member_name.h"
-#include "node/threads/in_parallel.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
@@ -64,20 +64,15 @@ absl::Status CheckCandidate(const Candidate& candidate, const ConnectOptions& op
                                                     " answers there now (see: slotmesh check)"));
 }
 
-void Probe(Candidate* candidate, const ConnectOptions& options, const CliEnvironment& environment) {
+// Skips a candidate whose answer is known.
+Candidate Probe(Candidate candidate, const ConnectOptions& options,
+                const CliEnvironment& environment) {
+  if (!candidate.timed_out) return candidate;
   const absl::Time start = environment.now();
-  candidate->answer = CheckCandidate(*candidate, options);
-  candidate->timed_out =
-      !candidate->answer.ok() && environment.now() - start >= options.timeout() / 2;
-}
-
-// Probes the first `count` candidates in parallel, except those whose answer is known.
-void ProbeAll(std::vector<Candidate>* candidates, size_t count, const ConnectOptions& options,
-              const CliEnvironment& environment) {
-  node::InParallel(count, [&](size_t i) {
-    Candidate& candidate = (*candidates)[i];
-    if (candidate.timed_out) Probe(&candidate, options, environment);
-  });
+  candidate.answer = CheckCandidate(candidate, options);
+  candidate.timed_out =
+      !candidate.answer.ok() && environment.now() - start >= options.timeout() / 2;
+  return candidate;
 }
 
 absl::Status NoneAnswers(const std::vector<Candidate>& candidates) {
@@ -103,10 +98,11 @@ absl::StatusOr<HostPort> FirstAnswering(std::vector<Candidate> candidates,
   if (candidates.size() == 1 && candidates[0].id.empty()) return candidates[0].address;
   ConnectOptions brief = options;
   brief.timeout_seconds = std::min(options.timeout_seconds, kFirstTrySeconds);
-  const std::vector<std::pair<size_t, const ConnectOptions*>> rounds = {
-      {1, &brief}, {candidates.size(), &brief}, {candidates.size(), &options}};
-  for (const auto& [count, round_options] : rounds) {
-    ProbeAll(&candidates, count, *round_options, environment);
+  candidates[0] = Probe(candidates[0], brief, environment);
+  if (candidates[0].answer.ok()) return candidates[0].address;
+  for (const ConnectOptions& round : {brief, options}) {
+    candidates =
+        FanOut(candidates, [&](const Candidate& one) { return Probe(one, round, environment); });
     const auto found = std::find_if(candidates.begin(), candidates.end(),
                                     [](const Candidate& each) { return each.answer.ok(); });
     if (found == candidates.end()) continue;
@@ -227,7 +223,7 @@ absl::StatusOr<HostPort> AddressOfNamed(const std::string& name, const ConnectOp
   if (!status.ok()) return status.status();
   auto candidate = LookUp(*status, name, options, environment);
   if (!candidate.ok()) return candidate.status();
-  Probe(&*candidate, options, environment);
+  candidate = Probe(*candidate, options, environment);
   if (!candidate->answer.ok()) return candidate->answer;
   return candidate->address;
 }

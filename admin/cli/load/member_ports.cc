@@ -10,6 +10,7 @@
 #include "admin/cli/progress.h"
 #include "admin/cli/table.h"
 #include "admin/resp/cause.h"
+#include "admin/resp/fan_out.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "slots/base/plain_text.h"
@@ -47,10 +48,12 @@ absl::Status MemberPorts::Find() {
 }
 
 void MemberPorts::ForEach(absl::FunctionRef<absl::Status(Member&, size_t)> ask) {
-  const auto ask_one = [&](const wire::Node&, size_t i) {
-    if (members_[i].fault.ok()) members_[i].fault = ask(members_[i], i);
+  const auto ask_one = [&](const Member& member) {
+    const size_t i = &member - members_.data();
+    return member.fault.ok() ? ask(members_[i], i) : member.fault;
   };
-  cluster_->ForEachMember(std::bind_front(&MemberPorts::IsChosen, this), ask_one, kAskedAtOnceMax);
+  const std::vector<absl::Status> faults = FanOut(members_, ask_one, kAskedAtOnceMax);
+  for (size_t i = 0; i < faults.size(); ++i) members_[i].fault = faults[i];
 }
 
 void MemberPorts::ForEachWithProgress(absl::FunctionRef<absl::Status(Member&, size_t)> ask) {

@@ -5,6 +5,7 @@
 
 #include "admin/cli/view/diagnosis.h"
 #include "admin/cli/view/standalone.h"
+#include "admin/resp/fan_out.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "admin/session/client_probe.h"
@@ -67,10 +68,10 @@ struct Surveyor {
     }
     cluster.LimitWait(probe_timeout);
     const auto has_bus = [](const wire::Node& node) { return node.bus_port() != 0; };
-    Survey survey;
-    for (const wire::Node* node : cluster.Members(has_bus)) survey.try_emplace(node->id());
-    cluster.ForEachMember(
-        has_bus, [&](const wire::Node& node, size_t) { survey.at(node.id()) = Ask(status, node); });
+    const auto replies = FanOut(cluster.Members(has_bus), [&](const wire::Node* node) {
+      return std::pair(node->id(), Ask(status, *node));
+    });
+    const Survey survey(replies.begin(), replies.end());
     for (const auto& [id, answers] : survey) TakeNumbers(answers.status, &status);
     Diagnose(survey, &status);
     return status;
