@@ -85,6 +85,14 @@ std::vector<Subcommand> AllCommands(const CliEnvironment& environment) {
   return all;
 }
 
+Option MemberOption(std::string* member, const char* help) {
+  return {.name = "member",
+          .value = member,
+          .help = help,
+          .required = true,
+          .completes = Completes::kMember};
+}
+
 Subcommand ToolCommand(GlobalArguments* global, const CliEnvironment& environment) {
   return {.name = "slotmesh",
           .summary = "Form, watch and change slotmesh clusters",

@@ -45,6 +45,9 @@ std::vector<Subcommand> AllCommands(const CliEnvironment& environment);
 // The program as a whole. Its options point into `global`.
 Subcommand ToolCommand(GlobalArguments* global, const CliEnvironment& environment);
 
+// The required argument that names a member.
+Option MemberOption(std::string* member, const char* help);
+
 // Both return the exit code.
 int ShowHelp(const Invocation& cli, const CommandPath& path);
 int ShowVersion(const Invocation& cli);

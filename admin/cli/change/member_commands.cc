@@ -45,20 +45,27 @@ wire::FailoverRequest HandOverRequest(bool accepts_evictions) {
 struct MemberArguments {
   std::string member;
   bool yes = false;
+  bool accept_data_loss = false;
 };
 
-int Drain(const Invocation& cli, const MemberArguments& args) {
+// Completes and runs a request that moves all data off a member. `verb` begins the question.
+template <typename Request>
+int EmptyMember(const Invocation& cli, const MemberArguments& args, Request request,
+                const char* verb) {
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
   const auto member = cli.FindMember(cluster->status(), args.member);
   if (!member.ok()) return cli.Fail(member.status());
-  wire::DrainRequest request;
   request.set_node((*member)->id());
-  request.set_refuse_evictions(!cli.accepts_evictions);
+  request.set_refuse_evictions(!cli.accepts_evictions && !args.accept_data_loss);
   return RunDataMove(cli, *cluster,
                      {.request = request,
                       .asks = !args.yes && IsInteractive(cli),
-                      .question = absl::StrCat("Drain ", AddressText(**member), "?")});
+                      .question = absl::StrCat(verb, " ", AddressText(**member), "?")});
+}
+
+int Drain(const Invocation& cli, const MemberArguments& args) {
+  return EmptyMember(cli, args, wire::DrainRequest(), "Drain");
 }
 
 Subcommand DrainCommand() {
@@ -67,48 +74,25 @@ Subcommand DrainCommand() {
       .name = "drain",
       .summary = "Move a node's slots and databases to the other shards",
       .examples = {{"Empty a node, and keep it as a member", "drain db4:7000"}},
-      .options = {{.name = "member",
-                   .value = &args->member,
-                   .help = "The node",
-                   .required = true,
-                   .completes = Completes::kMember},
+      .options = {MemberOption(&args->member, "The node"),
                   {.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&Drain, args),
   };
 }
 
-struct RemoveNodeArguments {
-  std::string member;
-  bool yes = false;
-  bool accept_data_loss = false;
-};
-
-int RemoveNode(const Invocation& cli, const RemoveNodeArguments& args) {
-  const auto cluster = cli.OpenCluster();
-  if (!cluster.ok()) return cli.Fail(cluster.status());
-  const auto member = cli.FindMember(cluster->status(), args.member);
-  if (!member.ok()) return cli.Fail(member.status());
+int RemoveNode(const Invocation& cli, const MemberArguments& args) {
   wire::RemoveNodeRequest request;
   request.set_accept_data_loss(args.accept_data_loss);
-  request.set_node((*member)->id());
-  request.set_refuse_evictions(!args.accept_data_loss);
-  return RunDataMove(cli, *cluster,
-                     {.request = request,
-                      .asks = !args.yes && IsInteractive(cli),
-                      .question = absl::StrCat("Remove ", AddressText(**member), "?")});
+  return EmptyMember(cli, args, request, "Remove");
 }
 
 Subcommand RemoveNodeCommand() {
-  const auto args = std::make_shared<RemoveNodeArguments>();
+  const auto args = std::make_shared<MemberArguments>();
   return {
       .name = "remove-node",
       .summary = "Drain a member, and take it out of the cluster",
       .examples = {{"Shrink the cluster", "remove-node db4:7000"}},
-      .options = {{.name = "member",
-                   .value = &args->member,
-                   .help = "The member",
-                   .required = true,
-                   .completes = Completes::kMember},
+      .options = {MemberOption(&args->member, "The member"),
                   {.name = "--accept-data-loss",
                    .value = &args->accept_data_loss,
                    .help = "Also if the others must evict keys, or a dead primary's keys are lost"},
@@ -177,11 +161,7 @@ Subcommand ReplaceNodeCommand() {
       .summary = "Give a member's role and data to a fresh node",
       .examples = {{"Move from db2 to db5", "replace-node db2:7000 db5:7000"}},
       .options =
-          {{.name = "member",
-            .value = &args->member,
-            .help = "The member that goes",
-            .required = true,
-            .completes = Completes::kMember},
+          {MemberOption(&args->member, "The member that goes"),
            {.name = "new",
             .value = &args->new_address,
             .help = "HOST:PORT of the new node",
@@ -259,11 +239,7 @@ Subcommand FailoverCommand() {
       .summary = "Make a replica the primary, without losing a write",
       .examples = {{"Make sure that db1 is a replica before its maintenance",
                     "failover db1:7000 --step-down"}},
-      .options = {{.name = "member",
-                   .value = &args->member,
-                   .help = "The replica, or the primary that makes way",
-                   .required = true,
-                   .completes = Completes::kMember},
+      .options = {MemberOption(&args->member, "The replica, or the primary that makes way"),
                   {.name = "--force",
                    .value = &args->force,
                    .help = "Do not ask the primary; what it wrote last may be lost"},
