@@ -3,7 +3,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "admin/resp/cause.h"
 #include "slots/base/status_macros.h"
@@ -15,7 +14,7 @@ namespace {
 absl::StatusOr<node::ReplyValue> AskForChange(RespClient& client,
                                               const std::vector<std::string>& words) {
   absl::StatusOr<node::ReplyValue> reply = client.Ask(words);
-  const bool repeats = reply.ok() && reply->text.starts_with("ERR Another node has done this");
+  const bool repeats = reply.ok() && CauseOf(*reply) == Cause::kLibraryOvertaken;
   return repeats ? client.Ask(words) : reply;
 }
 
@@ -166,7 +165,7 @@ absl::Status LibraryCopy::Delete(Primary& primary, const std::string& name) cons
   const absl::StatusOr<node::ReplyValue> reply =
       AskForChange(primary.client, {"FUNCTION", "DELETE", name});
   if (!reply.ok()) return About(primary.address, reply.status());
-  if (reply->is_error() && !absl::StrContains(reply->text, "not found")) {
+  if (reply->is_error() && CauseOf(*reply) != Cause::kNoSuchLibrary) {
     return LibraryError(
         absl::StrCat(target_.name, " does not delete the function library '", name, "'"),
         reply->text);
@@ -186,7 +185,7 @@ absl::Status LibraryCopy::Load(Primary& primary, const std::string& name,
   }
   absl::Status error = LibraryError(
       absl::StrCat(target_.name, " refuses the function library '", name, "'"), reply->text);
-  if (!absl::StrContains(reply->text, "already exists")) return error;
+  if (CauseOf(*reply) != Cause::kNameTaken) return error;
   return absl::AlreadyExistsError(error.message());
 }
 

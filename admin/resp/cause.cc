@@ -17,6 +17,8 @@ constexpr std::pair<std::string_view, Cause> kReplyStarts[] = {
     {"BUSY ", Cause::kBusy},
     {"BUSYKEY ", Cause::kKeyExists},
     {"CLUSTERDOWN ", Cause::kClusterDown},
+    {"ERR Another node has done this", Cause::kLibraryOvertaken},
+    {"ERR Library not found", Cause::kNoSuchLibrary},
     {"ERR Protocol error: invalid bulk length", Cause::kBulkTooLong},
     {"ERR max number of clients", Cause::kClientsFull},
     {"ERR no such key", Cause::kNoSuchKey},
@@ -39,6 +41,13 @@ constexpr std::pair<std::string_view, Cause> kReplyStarts[] = {
     {node::errors::kBadPayload, Cause::kBadPayload},
 };
 
+// Redis gives these errors no code and no fixed start.
+constexpr std::pair<std::string_view, Cause> kReplyPhrases[] = {
+    {"already exists", Cause::kNameTaken},
+    {"cluster support disabled", Cause::kNoCluster},
+    {"without any password configured", Cause::kNoPassword},
+};
+
 // The first match decides. The last two are alerts that the node has sent.
 constexpr std::pair<std::string_view, Cause> kTlsPhrases[] = {
     {"certificate has expired", Cause::kCertificateExpired},
@@ -53,8 +62,10 @@ Cause CauseOfReply(std::string_view error) {
   for (const auto& [start, cause] : kReplyStarts) {
     if (error.starts_with(start)) return cause;
   }
-  const bool standalone = error.find("cluster support disabled") != std::string_view::npos;
-  return standalone ? Cause::kNoCluster : Cause::kOther;
+  for (const auto& [phrase, cause] : kReplyPhrases) {
+    if (error.find(phrase) != std::string_view::npos) return cause;
+  }
+  return Cause::kOther;
 }
 
 Cause CauseOfTlsError(std::string_view error) {

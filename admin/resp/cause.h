@@ -35,13 +35,17 @@ enum class Cause : uint8_t {
   kClientsFull,
   kClusterDown,
   kKeyExists,
+  kLibraryOvertaken,  // Another node has made this change, and a later one has followed.
   kLoading,
   kMoved,
+  kNameTaken,  // Such as that of a library or a function.
   kNoAuth,
   kNoCluster,
+  kNoPassword,  // AUTH was needless.
   kNoPermission,
   kNoReplicas,
   kNoSuchKey,  // Or no such consumer group.
+  kNoSuchLibrary,
   kOutOfMemory,
   kPrimaryDown,
   kReadOnly,

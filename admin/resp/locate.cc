@@ -140,9 +140,7 @@ absl::StatusOr<RespClient> OpenClient(const HostPort& node, const ClientLogin& l
   auth.push_back(login.password);
   const auto reply = client->Ask(auth);
   if (!reply.ok()) return About(node, reply.status());
-  if (!reply->is_error() || absl::StrContains(reply->text, "without any password configured")) {
-    return client;
-  }
+  if (!reply->is_error() || CauseOf(*reply) == Cause::kNoPassword) return client;
   if (login.optional) {
     const auto pong = client->Ask({"PING"});
     if (pong.ok() && !pong->is_error()) return client;

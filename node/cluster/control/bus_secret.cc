@@ -61,6 +61,7 @@ bool BusSecret::Handles(std::string_view method) {
 
 void BusSecret::OnRpcRequest(const Own& own, const RpcRequest& input, ControlOutput* out) {
   absl::Status disk;
+  // Older members compare this message, so it must not change.
   absl::StatusOr<std::string> answer = absl::FailedPreconditionError(kSecretIsConfigured);
   if (agreement_.has_value() && input.method != kAskIntroduce) {
     const bool pinned = input.method == kAskPinSecret;

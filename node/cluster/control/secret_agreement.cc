@@ -232,9 +232,10 @@ absl::Status SecretAgreement::OnMember(const slots::NodeId& node, const Own& own
   const absl::StatusOr<SecretAnswer> said =
       answer.ok() ? DecodeSecretAnswer(*answer) : answer.status();
   member.too_old = absl::IsUnimplemented(said.status());
-  // This text is part of the protocol: released nodes send another refusal with the same code.
+  // FAILED_PRECONDITION means a configured secret. An older member also sends it while it still has
+  // another log. Like a silent member, it then delays no hurry, and the leader keeps asking it.
   member.cannot_confirm =
-      member.too_old || IsSilence(said.status()) || said.status().message() == kSecretIsConfigured;
+      member.too_old || IsSilence(said.status()) || absl::IsFailedPrecondition(said.status());
   member.differs = said.ok() && !said->kept;
   if (said.ok() && said->kept && said->required && !secret_.required) {
     return Take({secret_.secret, true});  // An earlier leader had come that far.
@@ -348,9 +349,7 @@ absl::StatusOr<std::string> SecretAgreement::AnswerRequest(const Own& own, absl:
   const absl::StatusOr<SecretRequest> request = DecodeSecretRequest(payload);
   if (!request.ok()) return request.status();
   if (!IsUsable({request->secret, false})) return absl::InvalidArgumentError("a secret too short");
-  if (request->log != own.log) {
-    return absl::FailedPreconditionError("this node is of another cluster");
-  }
+  if (request->log != own.log) return absl::AbortedError("this node is of another cluster");
   if (request->wanted) wanted_until_ = now + kWantedFor;
   if (!secret_.required && !request->secret.empty()) {
     const AgreedSecret offered{.secret = request->secret, .pinned = pinned};

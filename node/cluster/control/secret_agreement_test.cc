@@ -40,7 +40,8 @@ struct Host {
   std::unique_ptr<SecretAgreement> agreement;
   int cluster = 0;
   bool up = true;
-  bool old = false;  // Knows none of the questions.
+  bool old = false;      // Knows none of the questions.
+  absl::Status refusal;  // If not OK, its answer to all questions.
   bool leads = false;
   bool joining = false;
   bool wanted = true;
@@ -123,6 +124,7 @@ class SecretAgreementTest : public testing::Test {
     const bool introduces = ask.method == kAskIntroduce;
     const bool known = MayTalk(asker, host);
     if (!known && !introduces) return absl::UnauthenticatedError("wrong secret");
+    if (!host.refusal.ok()) return host.refusal;
     if (host.old) return absl::UnimplementedError("unknown question");
     if (required && (!introduces || detects_failures_)) {
       EXPECT_THAT(ask.payload, Not(HasSubstr(asker.secret().secret)));
@@ -294,6 +296,18 @@ TEST_F(SecretAgreementTest, AHurryInAClosedClusterWaitsNeitherForSilentNorForOld
   hosts_[2].up = false;
   hosts_[3].old = true;
   hosts_[1].agreement->Hurry(7, now_);
+  Run(absl::Seconds(1));
+  EXPECT_THAT(hosts_[1].hurried, testing::ElementsAre(absl::OkStatus()));
+}
+
+TEST_F(SecretAgreementTest, OnlyTheCodeOfARefusalDecidesWhetherAHurryWaits) {
+  Make({0, 0, 0});
+  Run(absl::Seconds(12));
+  hosts_[2].refusal = absl::AbortedError(kSecretIsConfigured);
+  hosts_[1].agreement->Hurry(7, now_);
+  Run(absl::Seconds(1));
+  EXPECT_TRUE(hosts_[1].hurried.empty());
+  hosts_[2].refusal = absl::FailedPreconditionError("in other words");
   Run(absl::Seconds(1));
   EXPECT_THAT(hosts_[1].hurried, testing::ElementsAre(absl::OkStatus()));
 }
@@ -488,6 +502,9 @@ TEST_F(SecretAgreementTest, MalformedAndForeignRequestsAreRefused) {
        {SecretRequest{.log = LogOf(0), .secret = "short"}, {.log = LogOf(1), .secret = secret}}) {
     EXPECT_FALSE(agreement.AnswerRequest(OwnOf(0), now_, Encode(bad), false, &disk).ok());
   }
+  const std::string foreign = Encode(SecretRequest{.log = LogOf(1)});
+  EXPECT_EQ(agreement.AnswerRequest(OwnOf(0), now_, foreign, false, &disk).status().code(),
+            absl::StatusCode::kAborted);
   const Introduction empty{.log = LogOf(1), .secret = {"", true}};
   EXPECT_FALSE(agreement.AnswerIntroduction(OwnOf(0), Encode(empty), true, &disk).ok());
   EXPECT_EQ(hosts_[0].secret(), AgreedSecret());
