@@ -9,7 +9,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "admin/cli/commands.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/render_reply.h"
+#include "admin/diagnosis/finding.h"
 #include "admin/resp/cause.h"
 #include "admin/resp/fan_out.h"
 #include "admin/resp/layout.h"
@@ -79,11 +81,22 @@ absl::StatusOr<node::ReplyValue> AskOwner(const OpenConnection& open, const Call
   }
 }
 
+std::string SendingStep(const std::vector<std::string>& words, const std::string& node) {
+  std::string step = "send";
+  for (const std::string& word : words) absl::StrAppend(&step, " ", ShellWord(word));
+  return absl::StrCat(step, " to ", node);
+}
+
 int CallOne(const Invocation& cli, const CallArguments& args) {
   auto address = AddressOfNamed(args.member, cli.connect, cli.environment);
   if (!address.ok()) return cli.Fail(address.status());
   const auto open = ClientPorts(cli.connect);
   if (!open.ok()) return cli.Fail(open.status());
+  if (cli.dry_run) {
+    DryRun run{.steps = {SendingStep(args.words, ToText(*address))}};
+    if (args.follow_redirects) run.steps.emplace_back("follow a redirect to the key's node");
+    return run.Show(cli, (*open)(*address).status());
+  }
   const auto reply = AskOwner(*open, args, &*address);
   if (!reply.ok()) return cli.Fail(reply.status());
   cli.environment.out(cli.json ? ReplyJson(ToText(*address), *reply)
@@ -103,6 +116,15 @@ int CallMany(const Invocation& cli, const CallArguments& args) {
   // No member is named, so the first argument is the command's name.
   std::vector<std::string> words = {args.member};
   words.insert(words.end(), args.words.begin(), args.words.end());
+  if (cli.dry_run) {
+    DryRun run;
+    for (const wire::Node* node : members) {
+      run.steps.push_back(SendingStep(words, AddressText(*node)));
+      if (!IsOnline(*node))
+        run.notes.push_back("warning: " + AddressText(*node) + " is not online");
+    }
+    return run.Show(cli);
+  }
   const auto replies = FanOut(members, [&](const wire::Node* node) -> NodeReply {
     const auto address = ClientAddressOf(*node, AddressText(*node), cli.connect);
     if (!address.ok()) return {AddressText(*node), address.status()};
@@ -133,7 +155,7 @@ int Call(const Invocation& cli, const CallArguments& args) {
 
 std::vector<Subcommand> CallCommands() {
   const auto args = std::make_shared<CallArguments>();
-  return {{
+  return {WithDryRun({
       .name = "call",
       .summary = "Send a client command to one node or to many",
       .examples = {{"Ask one node", "call db1:7000 INFO memory"},
@@ -152,7 +174,7 @@ std::vector<Subcommand> CallCommands() {
                    .help = "The command and its arguments; no word after -- is read as an option",
                    .verbatim = true}},
       .action = WithArguments(&Call, args),
-  }};
+  })};
 }
 
 }  // namespace slotmesh::admin

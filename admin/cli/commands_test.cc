@@ -133,10 +133,7 @@ TEST_F(CommandsTest, EveryOptionHasHelpAndRefersOnlyToOptionsThatExist) {
 TEST_F(CommandsTest, EveryCommandThatChangesSomethingHasADryRunOrAReason) {
   const std::map<std::string, std::string> reasons = {
       {"backup now", "It only reads the cluster, and adds to a repository."},
-      {"call", "It sends any client command, as redis-cli does."},
       {"check-aof", "It changes a file and no cluster, and only checks by default."},
-      {"dev up", "It starts trial processes on this machine."},
-      {"dev down", "It stops them."},
       {"pod-zone", "It only writes a file of its pod."}};
   for (const Leaf& leaf : leaves_) {
     if (leaf.command.read_only) continue;

@@ -14,6 +14,7 @@
 #include "admin/session/process.h"
 #include "admin/session/session.h"
 #include "slots/base/host_port.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -272,6 +273,20 @@ absl::Status StopNode(const DevNode& node, pid_t pid, const CliEnvironment& envi
   return absl::OkStatus();
 }
 
+std::vector<std::string> StepsOfUp(const std::vector<DevNode>& nodes, bool began_before) {
+  std::vector<std::string> steps;
+  for (const DevNode& node : nodes) {
+    if (!FindDaemon(node.pid_path(), node.directory))
+      steps.push_back(absl::StrCat("start ", ToText(node.address()), " in ", node.directory));
+  }
+  if (!began_before) {
+    steps.push_back("form a cluster of " + Counted(nodes.size(), "node"));
+  } else if (!steps.empty()) {
+    steps.emplace_back("let the nodes serve with the keys that their files hold");
+  }
+  return steps;
+}
+
 }  // namespace
 
 std::string DefaultDevDirectory(const CliEnvironment& environment) {
@@ -297,6 +312,7 @@ absl::StatusOr<DevCluster> DevUp(const DevOptions& options, const CliEnvironment
   }
   int started = 0;
   const bool began_before = fs::exists(fs::path(nodes[0].directory) / "nodes.conf");
+  if (options.dry_run) return DevCluster{.steps = StepsOfUp(nodes, began_before)};
   for (const DevNode& node : nodes) {
     const auto fresh = StartNode(node, *binary, options.server_arguments);
     if (!fresh.ok()) return fresh.status();
@@ -330,22 +346,29 @@ absl::StatusOr<DevCluster> DevDown(const DevOptions& options, const CliEnvironme
   const fs::path directory = DirectoryOf(options, environment);
   std::error_code error;
   std::vector<std::pair<DevNode, pid_t>> running;
-  std::vector<fs::path> directories;
+  std::vector<fs::path> wiped;
   for (const auto& entry : fs::directory_iterator(directory, error)) {
     int port = 0;
     if (!absl::SimpleAtoi(entry.path().filename().string(), &port)) continue;
     const DevNode node{port, entry.path().string()};
-    directories.push_back(entry.path());
+    if (options.wipe) wiped.push_back(entry.path());
     if (const auto pid = FindDaemon(node.pid_path(), node.directory))
       running.emplace_back(node, *pid);
+  }
+  DevCluster stopped{.directory = directory.string()};
+  for (const auto& [node, pid] : running) stopped.nodes.push_back(ToText(node.address()));
+  std::ranges::sort(stopped.nodes);
+  if (options.dry_run) {
+    std::ranges::sort(wiped);
+    for (const std::string& node : stopped.nodes) stopped.steps.push_back("stop " + node);
+    for (const fs::path& each : wiped) stopped.steps.push_back("delete " + each.string());
+    return stopped;
   }
   for (const auto& [node, pid] : running) Terminate(pid);
   for (const auto& [node, pid] : running) {
     if (auto status = StopNode(node, pid, environment); !status.ok()) return status;
   }
-  if (options.wipe) {
-    for (const fs::path& each : directories) fs::remove_all(each, error);
-  }
+  for (const fs::path& each : wiped) fs::remove_all(each, error);
   environment.out(
       running.empty()
           ? absl::StrCat("Nothing is running in ", directory.string(), ".\n")
@@ -353,9 +376,6 @@ absl::StatusOr<DevCluster> DevDown(const DevOptions& options, const CliEnvironme
                          options.wipe
                              ? "; the data is gone.\n"
                              : absl::StrCat("; the data stays in ", directory.string(), ".\n")));
-  DevCluster stopped{.directory = directory.string()};
-  for (const auto& [node, pid] : running) stopped.nodes.push_back(ToText(node.address()));
-  std::sort(stopped.nodes.begin(), stopped.nodes.end());
   return stopped;
 }
 

@@ -26,6 +26,7 @@ struct DevOptions {
   std::string directory;      // Empty: DefaultDevDirectory().
   std::string server_binary;  // Empty: found.
   bool wipe = false;          // down: removes the data too.
+  bool dry_run = false;       // Changes and prints nothing, and returns only the steps.
   std::vector<std::string> server_arguments;
   ClientLogin login;  // For nodes whose arguments set a password.
 };
@@ -37,6 +38,7 @@ struct DevCluster {
   std::string directory;
   std::vector<std::string> nodes;  // Addresses of the nodes that run (up) or were stopped (down).
   std::vector<std::string> single_ports;  // Their addresses for clients without cluster support.
+  std::vector<std::string> steps;         // Of a dry run, as in DryRun.
 };
 
 // Both print their result for people.

@@ -5,6 +5,7 @@
 
 #include "admin/cli/commands.h"
 #include "admin/cli/dev.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/render.h"
 
 namespace slotmesh::admin {
@@ -13,8 +14,10 @@ namespace {
 int Up(const Invocation& cli, const DevOptions& args) {
   DevOptions options = args;
   options.login = ForNewcomer(cli.connect).login;
+  options.dry_run = cli.dry_run;
   const absl::StatusOr<DevCluster> cluster = DevUp(options, cli.ForText());
   if (!cluster.ok()) return cli.Fail(cluster.status());
+  if (cli.dry_run) return DryRun{.steps = cluster->steps}.Show(cli);
   if (cli.json) {
     cli.environment.out(FieldsJson({{"ok", true},
                                     {"directory", cluster->directory},
@@ -61,8 +64,11 @@ Subcommand UpCommand(const std::string& directory_help) {
 }
 
 int Down(const Invocation& cli, const DevOptions& args) {
-  const absl::StatusOr<DevCluster> cluster = DevDown(args, cli.ForText());
+  DevOptions options = args;
+  options.dry_run = cli.dry_run;
+  const absl::StatusOr<DevCluster> cluster = DevDown(options, cli.ForText());
   if (!cluster.ok()) return cli.Fail(cluster.status());
+  if (cli.dry_run) return DryRun{.steps = cluster->steps}.Show(cli);
   if (cli.json) {
     cli.environment.out(
         FieldsJson({{"ok", true}, {"directory", cluster->directory}, {"stopped", cluster->nodes}}));
@@ -93,7 +99,8 @@ std::vector<Subcommand> DevCommands(const CliEnvironment& environment) {
   return {{
       .name = "dev",
       .summary = "Run a trial cluster on this machine",
-      .subcommands = {UpCommand(directory_help), DownCommand(directory_help)},
+      .subcommands = {WithDryRun(UpCommand(directory_help)),
+                      WithDryRun(DownCommand(directory_help))},
   }};
 }
 

@@ -9,6 +9,7 @@ from unittest import mock
 from harness.api_server import ApiServer
 from harness.modules import module
 from harness.node import Node
+from harness.ports import lease_ports
 from harness.process import run
 from harness.shared_config import SECONDS, SharedConfigTest
 from harness.suite import slotmesh_only
@@ -97,6 +98,8 @@ class DryRunTest(SharedConfigTest):
         self.rehearse_catalog(second)
         self.rehearse_refusals(first, spare)
         self.rehearse_copies()
+        self.rehearse_calls(spare)
+        self.rehearse_dev()
         self.assertEqual(self.catalog(), before)
         self.rehearse_backups()
         # The test of an outage has these two.
@@ -179,6 +182,31 @@ class DryRunTest(SharedConfigTest):
         self.assertEqual(self.state(), before)
         self.covered.add("restore")
 
+    def rehearse_calls(self, spare: Node) -> None:
+        self.would(f"^send SET 'a b' 1 to {spare.address}$", "call", spare.address, "SET", "a b", 1)
+        self.would("^send DEL own .*; follow a redirect", "call", "-c", spare.address, "DEL", "own")
+        for option, count in (("--all", 4), ("--primaries", 2), ("--replicas", 2)):
+            self.would(rf"^(send CONFIG SET timeout 9 to \S+ ?){{{count}}}$", "call", option,
+                       "CONFIG", "SET", "timeout", 9)
+
+    def rehearse_dev(self) -> None:
+        [lease] = lease_ports(1)
+        self.addCleanup(lease.release)
+        folder, address = self.path("dev"), f"127.0.0.1:{lease.port}"
+        up = ("--dir", folder, "--primaries", 1, "--server-binary", self.settings.node_binary)
+        self.addCleanup(run, [self.settings.cli_binary, "dev", "down", "--dir", folder])
+        self.refuses(1, "dev", "up", *up, "--port", self.nodes[0].port)
+        self.refuses(3, "call", address, "PING")
+        self.would(f"^start {address} in .*; form a cluster", "dev up", *up, "--port", lease.port)
+        self.assertFalse(os.path.exists(folder))
+        self.tool("dev", "up", *up, "--port", lease.port)
+        self.would("^$", "dev up", *up, "--port", lease.port)
+        self.would(f"^stop {address}$", "dev down", "--dir", folder)
+        self.would(f"^stop {address}; delete .*/{lease.port}$", "dev down", "--dir", folder,
+                   "--wipe")
+        self.assertEqual(self.json("dev", "down", "--dir", folder)["stopped"], [address])
+        self.would("^start .*their files hold$", "dev up", *up, "--port", lease.port)
+
     def rehearse_backups(self) -> None:
         repository = os.path.join(self.home, "backups")
         self.would("start a continuous backup", "backup start", "--to", repository)
@@ -205,6 +233,8 @@ class DryRunTest(SharedConfigTest):
         wait_until(lambda: self.tool("remove-node", third.port, "--accept-data-loss", "--dry-run")
                    .count("would discard"), SECONDS, "the node counts as failed")
         self.refuses(1, "remove-node", third.port)
+        self.assertIn(f"{third.address} is not online",
+                      self.tool("call", "--all", "PING", "--dry-run"))
         self.would(f"^discard the shard .*; assign .*; remove {third.address}", "remove-node",
                    third.port, "--accept-data-loss")
         shutil.rmtree(f"{third.folder}/appendonlydir")
