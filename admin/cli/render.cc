@@ -128,6 +128,8 @@ std::string FindingsText(const Findings& findings, size_t width) {
     if (finding.since_unix_ms() != 0) {
       text += absl::FormatTime("         Since %Y-%m-%d %H:%M:%S UTC.\n",
                                absl::FromUnixMillis(finding.since_unix_ms()), absl::UTCTimeZone());
+    } else {
+      text += "         Start unknown.\n";
     }
     const std::string prose = absl::StrCat(
         finding.safe_step().empty() ? "" : "Last resort, cannot be undone. ",

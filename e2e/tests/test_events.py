@@ -154,6 +154,8 @@ class OutageEventsTest(EventsCase):
             self.assertTrue(begin <= since / 1000 < end, (state, begin, since, end))
             self.assertIn(time.strftime("Since %Y-%m-%d %H:%M:%S UTC", time.gmtime(since // 1000)),
                           self.tool("check", node=node, code=1))
+        asked.call("ACL", "SETUSER", "only-here")
+        self.assertRegex(self.tool("check", code=1), r"users-differ: .*\n +Start unknown")
 
 
 @slotmesh_only("its tool")
@@ -173,6 +175,9 @@ class PartitionEventsTest(EventsCase):
         cut.tell(others, False)
         wait_until(lambda: b"was lost" in cut.call("SERVERLOAD", "EVENTS"), 20, "it is alone")
         self.await_event("node-down", f"{cut.address} failed", "")
+        starts = {one["state"]: one["since_unix_ms"]
+                  for one in self.json("check", node=cut, code=1)["findings"]}
+        self.assertLess(0, starts["node-cut-off"], starts)
         cut.hear(others)
         cut.tell(others)
         self.await_findings(set())

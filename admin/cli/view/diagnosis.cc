@@ -175,26 +175,6 @@ void AddFailedRequests(const Survey& survey, wire::ClusterStatus* status) {
   }
 }
 
-// The asked member may have started after a state began. The member concerned knows its own states
-// best, and its first error dates the failures that only the tool sees.
-void DateByOwnReports(const Survey& survey, wire::ClusterStatus* status) {
-  for (wire::Finding& finding : *status->mutable_findings()) {
-    const wire::Node* const about = FindById(*status, finding.node());
-    const wire::ClusterStatus* const own = about == nullptr ? nullptr : OwnStatus(survey, *about);
-    if (own == nullptr) continue;
-    const bool is_effect = IsOneOf(finding, {State::kNodeCutOff, State::kNotServing});
-    for (const wire::Finding& other : own->findings()) {
-      const bool fits = is_effect
-                            ? other.severity() == wire::Finding::ERROR
-                            : other.state() == finding.state() && other.node() == finding.node();
-      const int64_t since = other.since_unix_ms();
-      if (fits && since != 0 && (finding.since_unix_ms() == 0 || since < finding.since_unix_ms()))
-        finding.set_since_unix_ms(since);
-      if (fits) break;
-    }
-  }
-}
-
 // As Check() orders them. A state of a later release comes last within its severity.
 void SortFindings(wire::ClusterStatus* status) {
   const auto rank = [](const wire::Finding* finding) {
@@ -209,8 +189,8 @@ void SortFindings(wire::ClusterStatus* status) {
 }  // namespace
 }  // namespace diagnosis
 
-void Diagnose(const Survey& survey, wire::ClusterStatus* status) {
-  diagnosis::ProtectRunningMembers(survey, status);
+void Diagnose(const Survey& survey, absl::Time now, wire::ClusterStatus* status) {
+  diagnosis::ProtectRunningMembers(survey, now, status);
   for (const wire::Node& node : status->nodes()) {
     const wire::ClusterStatus* const own = diagnosis::OwnStatus(survey, node);
     const bool live = IsOnline(node) || HealthOf(node) == NodeHealth::kSuspected;
@@ -222,6 +202,7 @@ void Diagnose(const Survey& survey, wire::ClusterStatus* status) {
   diagnosis::CompareDirectives(survey, status);
   diagnosis::CompareModules(survey, status);
   diagnosis::DateByOwnReports(survey, status);
+  diagnosis::DateBySilence(survey, now, status);
   diagnosis::SortFindings(status);
 }
 

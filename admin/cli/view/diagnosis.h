@@ -12,6 +12,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "absl/time/time.h"
 #include "admin/rpc/admin.pb.h"
 #include "admin/session/client_probe.h"
 
@@ -29,7 +30,8 @@ using Survey = std::map<std::string, SurveyedMember>;  // By the member's id.
 // - Adds the faults that a member reports about itself, and requests that failed.
 // - Withdraws every command that could discard the keys of a node that still runs.
 // - Adds differences between the members' users, settings and modules.
-void Diagnose(const Survey& survey, wire::ClusterStatus* status);
+// - Adds the start times that other members know. `now` is when `status` was read.
+void Diagnose(const Survey& survey, absl::Time now, wire::ClusterStatus* status);
 
 bool HasErrorAbout(const wire::ClusterStatus& status, const std::string& id);
 // True if a finding says that requests fail, but knows no cause.

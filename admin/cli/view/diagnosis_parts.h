@@ -3,6 +3,7 @@
 #define SLOTMESH_ADMIN_CLI_VIEW_DIAGNOSIS_PARTS_H_
 
 #include <initializer_list>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,12 +18,16 @@ using State = ClusterCondition;
 
 // Reports members that run although they count as lost, and withdraws the commands that would
 // discard their keys or overrule their votes.
-void ProtectRunningMembers(const Survey& survey, wire::ClusterStatus* status);
+void ProtectRunningMembers(const Survey& survey, absl::Time now, wire::ClusterStatus* status);
 void CompareUsers(const Survey& survey, wire::ClusterStatus* status);
 void FindOnlySharedPasswords(const Survey& survey, wire::ClusterStatus* status);
 void CompareDirectives(const Survey& survey, wire::ClusterStatus* status);
 void CompareModules(const Survey& survey, wire::ClusterStatus* status);
+void DateByOwnReports(const Survey& survey, wire::ClusterStatus* status);
+void DateBySilence(const Survey& survey, absl::Time now, wire::ClusterStatus* status);
 
+// When the members lost contact with `node`. Absent if it is online, or if none of them knows.
+std::optional<absl::Time> SilentSince(const Survey& survey, const wire::Node& node, absl::Time now);
 // `about` may be null.
 void Add(const Finding& finding, const wire::Node* about, wire::ClusterStatus* status);
 bool IsOneOf(const wire::Finding& finding, std::initializer_list<State> states);

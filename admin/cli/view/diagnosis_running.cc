@@ -90,7 +90,8 @@ void Withdraw(const NodeRefs& running, wire::Finding* finding) {
              "data and no vote, unless a node has started with an empty directory."));
 }
 
-void AddCutOff(const Survey& survey, const NodeRefs& cut_off, wire::ClusterStatus* status) {
+void AddCutOff(const Survey& survey, const NodeRefs& cut_off, absl::Time now,
+               wire::ClusterStatus* status) {
   const wire::Node* const asked = SelfOf(*status);
   if (cut_off.empty() || asked == nullptr) return;
   const bool one = cut_off.size() == 1;
@@ -109,12 +110,16 @@ void AddCutOff(const Survey& survey, const NodeRefs& cut_off, wire::ClusterStatu
     finding.cause += StrCat("; ", AddressText(*cut_off.front()),
                             " refuses this tool too: ", ToStd(answer.message()));
   }
+  for (const wire::Node* node : cut_off) {
+    if (const auto since = SilentSince(survey, *node, now))
+      finding.since = std::min(*since, finding.since.value_or(*since));
+  }
   Add(finding, one ? cut_off.front() : nullptr, status);
 }
 
 }  // namespace
 
-void ProtectRunningMembers(const Survey& survey, wire::ClusterStatus* status) {
+void ProtectRunningMembers(const Survey& survey, absl::Time now, wire::ClusterStatus* status) {
   const NodeRefs unheard = FindUnheard(survey, *status);
   const NodeRefs overruled = FindOverruled(survey, *status, unheard);
   auto& findings = *status->mutable_findings();
@@ -149,7 +154,7 @@ void ProtectRunningMembers(const Survey& survey, wire::ClusterStatus* status) {
            std::ranges::count(cut_off, finding.node(), &wire::Node::id) > 0;
   };
   findings.erase(std::remove_if(findings.begin(), findings.end(), is_replaced), findings.end());
-  AddCutOff(survey, cut_off, status);
+  AddCutOff(survey, cut_off, now, status);
 }
 
 }  // namespace slotmesh::admin::diagnosis

@@ -58,7 +58,7 @@ class DiagnosisTest : public testing::Test {
   // Each finding as "state: command".
   std::vector<std::string> Brief() {
     status_ = ToWire(asked_.Build());
-    Diagnose(survey_, &status_);
+    Diagnose(survey_, absl::FromUnixSeconds(100), &status_);
     std::vector<std::string> lines;
     for (const wire::Finding& finding : status_.findings()) {
       lines.push_back(
@@ -93,6 +93,28 @@ TEST_F(DiagnosisTest, AFailedRequestWithoutACauseIsAnErrorThatSaysWhatFailsWhere
 TEST_F(DiagnosisTest, ABusyMemberOfAnOlderReleaseIsRecognisedByItsReply) {
   member(2).probe = {.kind = Kind::kRefused, .error = "BUSY You can only call FUNCTION KILL"};
   EXPECT_THAT(Brief(), ElementsAre("node-busy: slotmesh call 127.0.0.1:7001 FUNCTION KILL"));
+}
+
+TEST_F(DiagnosisTest, AFailedRequestHasAStartOnlyIfGossipMissesTheMemberToo) {
+  member(5) = {.probe = {.kind = Kind::kUnreachable}};
+  asked_.node(5).heard_ago = absl::Seconds(3);
+  EXPECT_EQ(First().since_unix_ms(), 0);
+  asked_.node(5).health = NodeHealth::kSuspected;
+  EXPECT_EQ(First().state(), "requests-fail");
+  EXPECT_EQ(First().since_unix_ms(), 97'000);
+}
+
+TEST_F(DiagnosisTest, ACutBeginsWithAnyMembersEventOrElseWithTheLastContact) {
+  for (const int number : {5, 6}) asked_.node(number).health = NodeHealth::kFailed;
+  EXPECT_EQ(First().state(), "node-cut-off");
+  EXPECT_EQ(First().since_unix_ms(), 0);
+  asked_.node(6).heard_ago = absl::Seconds(30);
+  EXPECT_EQ(First().since_unix_ms(), 70'000);
+  wire::Finding& down = *member(2).status->add_findings();
+  down.set_state("node-down");
+  down.set_node(TestNode(6).ToHex());
+  down.set_since_unix_ms(80'000);
+  EXPECT_EQ(First().since_unix_ms(), 80'000);
 }
 
 TEST_F(DiagnosisTest, AStrangerOnAMembersClientPortIsAnError) {

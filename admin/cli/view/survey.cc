@@ -62,6 +62,7 @@ struct Surveyor {
 
   wire::ClusterStatus Run(absl::Duration probe_timeout) const {
     wire::ClusterStatus status = cluster.status();
+    const absl::Time read_at = environment.now();
     if (!status.diagnosed()) {
       const auto check = cluster.entry().Call<wire::CheckReply>(wire::CheckRequest());
       if (check.ok()) *status.mutable_findings() = check->findings();
@@ -73,7 +74,7 @@ struct Surveyor {
     });
     const Survey survey(replies.begin(), replies.end());
     for (const auto& [id, answers] : survey) TakeNumbers(answers.status, &status);
-    Diagnose(survey, &status);
+    Diagnose(survey, read_at, &status);
     return status;
   }
 
