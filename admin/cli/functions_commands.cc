@@ -174,7 +174,7 @@ Subcommand DeleteLibraryCommand() {
 int DiffLibraries(const Invocation& cli) {
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
-  const auto members = cluster->CallEach<wire::LibrariesReply>(wire::LibrariesRequest());
+  const auto members = cluster->CallEach<wire::LibrariesReply>(wire::LibrariesRequest(), AnyMember);
   if (const absl::Status denied = DenialIn(members); !denied.ok()) return cli.Fail(denied);
   const LibraryDiff diff = DiffOf(members);
   cli.environment.out(cli.json ? DiffJson(diff) : DiffText(diff));

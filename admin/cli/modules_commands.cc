@@ -41,7 +41,7 @@ std::vector<std::string> MembersWithout(
 int ListModules(const Invocation& cli) {
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
-  const auto members = cluster->CallEach<wire::ModulesReply>(wire::ModulesRequest());
+  const auto members = cluster->CallEach<wire::ModulesReply>(wire::ModulesRequest(), AnyMember);
   if (const absl::Status denied = DenialIn(members); !denied.ok()) return cli.Fail(denied);
   ModuleReport report = ReportOf(members);
   // A member of an older version does not know the request, and its cluster requires nothing.

@@ -156,6 +156,8 @@ class OutageEventsTest(EventsCase):
                           self.tool("check", node=node, code=1))
         asked.call("ACL", "SETUSER", "only-here")
         self.assertRegex(self.tool("check", code=1), r"users-differ: .*\n +Start unknown")
+        for comparison in (("modules",), ("functions", "diff")):
+            self.assertIn(dead.address, self.tool(*comparison, code=1))
 
 
 @slotmesh_only("its tool")
