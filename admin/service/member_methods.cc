@@ -11,6 +11,7 @@
 #include "admin/rpc/wire_names.h"
 #include "admin/service/method.h"
 #include "slots/base/strings.h"
+#include "slots/cluster_size.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -74,7 +75,9 @@ absl::Status OnForm(RunningCall& call, const wire::FormRequest& request) {
   }
   return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
     RETURN_IF_ERROR(operations.Form(others, static_cast<int>(request.replicas())));
-    return AwaitAllMembers(call);
+    // The members of a large cluster get the slots at once, but later maps only after a pause
+    // (slots/ledger/pull_pacer.h). The tool waits for the slots instead.
+    return slots::IsLargeCluster(others.size() + 1) ? absl::OkStatus() : AwaitAllMembers(call);
   });
 }
 

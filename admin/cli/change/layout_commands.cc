@@ -1,4 +1,5 @@
 // slotmesh create, add-node, reshard, rebalance: form a cluster, grow it, distribute its slots.
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -6,12 +7,16 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "admin/cli/change/data_move.h"
 #include "admin/cli/change/joiner.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/dry_run.h"
 #include "admin/cli/slot_list.h"
+#include "admin/resp/fan_out.h"
+#include "admin/resp/layout.h"
 #include "admin/session/newcomer.h"
+#include "slots/cluster_size.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -20,6 +25,22 @@ struct CreateArguments {
   std::vector<std::string> nodes;
   int replicas = 0;
 };
+
+// Waits until each founder admits the user and knows the owners of all slots. Warns of those that
+// do not within the timeout.
+void AwaitFounders(const Invocation& cli, const std::vector<HostPort>& founders,
+                   const OpenConnection& open) {
+  constexpr absl::Duration kPause = absl::Milliseconds(100);
+  const absl::Time end = cli.environment.now() + cli.connect.timeout();
+  const auto await = [&](const HostPort& founder) -> std::string {
+    for (; cli.environment.now() < end; cli.environment.sleep(kPause)) {
+      const auto layout = LayoutFinder(founder, open, LayoutRights::kOperator).Ask();
+      if (layout.ok() && std::ranges::count(Routes(*layout).owner, Routes::kNobody) == 0) return "";
+    }
+    return absl::StrCat("slotmesh: warning: ", ToText(founder), " has not confirmed the slots.\n");
+  };
+  cli.environment.err(absl::StrJoin(FanOut(founders, await), ""));
+}
 
 int Create(const Invocation& cli, const CreateArguments& args) {
   const ConnectOptions connect = ForNewcomer(cli.connect);
@@ -45,7 +66,11 @@ int Create(const Invocation& cli, const CreateArguments& args) {
     *request.add_others() = *std::move(address);
   }
   request.set_refuse_evictions(!cli.accepts_evictions);
-  return RunOrRehearse(cli, *session->client, request);
+  const int code = RunOrRehearse(cli, *session->client, request);
+  // In a smaller cluster, the member has waited for the others.
+  if (code == kExitOk && !cli.dry_run && slots::IsLargeCluster(founders.size()))
+    AwaitFounders(cli, founders, *open);
+  return code;
 }
 
 Subcommand CreateCommand() {
