@@ -19,7 +19,11 @@ namespace ip = boost::asio::ip;
 constexpr int kKeepAliveProbes = 3;
 
 std::string TextOf(const ip::tcp::endpoint& endpoint) {
-  return JoinHostPort(endpoint.address().to_string(), endpoint.port());
+  if (!endpoint.address().is_v4())
+    return JoinHostPort(endpoint.address().to_string(), endpoint.port());
+  // to_string() uses sprintf, which is several times slower.
+  const auto bytes = endpoint.address().to_v4().to_bytes();
+  return StrCat(+bytes[0], ".", +bytes[1], ".", +bytes[2], ".", +bytes[3], ":", endpoint.port());
 }
 
 bool IsLoopback(const ip::address& address) {
@@ -52,8 +56,8 @@ std::optional<SocketAddresses> AddressesOf(int descriptor) {
 void SetTcpOptions(int descriptor, int64_t keepalive_seconds) {
   SetOption(descriptor, IPPROTO_TCP, TCP_NODELAY, 1);
   const int seconds = static_cast<int>(keepalive_seconds);
+  SetOption(descriptor, SOL_SOCKET, SO_KEEPALIVE, seconds > 0 ? 1 : 0);
   if (seconds <= 0) return;
-  SetOption(descriptor, SOL_SOCKET, SO_KEEPALIVE, 1);
   SetOption(descriptor, IPPROTO_TCP, TCP_KEEPIDLE, seconds);
   SetOption(descriptor, IPPROTO_TCP, TCP_KEEPINTVL, std::max(1, seconds / kKeepAliveProbes));
   SetOption(descriptor, IPPROTO_TCP, TCP_KEEPCNT, kKeepAliveProbes);

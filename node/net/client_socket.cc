@@ -43,7 +43,7 @@ void ClientSocket::MoveTo(LoopState& loop) {
   tally_ = {};
   if (!watched_) return;
   Watch();
-  if (reading_ == Reading::kReady) loop_->ready.push_back(this);
+  if (reading_ == Reading::kReady) ready_list().push_back(this);
   if (!std::exchange(awaits_room_, false)) return;
   Emit(event::Writable{});  // The engine's next attempt watches for room in the new loop.
   if (!stream_.flushed()) AwaitRoom();
@@ -76,7 +76,7 @@ void ClientSocket::Handle(const message::Pause& pause) {
 
 void ClientSocket::ReadOn() {
   reading_ = buffered_ || input_ != Input::kNone ? Reading::kReady : Reading::kAwaitsBytes;
-  if (reading_ == Reading::kReady) loop_->ready.push_back(this);
+  if (reading_ == Reading::kReady) ready_list().push_back(this);
 }
 
 void ClientSocket::Read() {
@@ -195,7 +195,7 @@ void ClientSocket::OnRoom() {
 }
 
 void ClientSocket::Handle(const message::Close& /*close*/) {
-  if (reading_ == Reading::kReady) std::erase(loop_->ready, this);
+  if (reading_ == Reading::kReady) std::erase(ready_list(), this);
   reading_ = Reading::kClosed;
   if (std::exchange(watched_, false)) loop_->poller.Remove(descriptor_);
   stream_.End();

@@ -51,7 +51,7 @@ class ClientSocket final : private Poller::Watcher {
   void Handle(const message::Close& close);
   // Reads once and parses. REQUIRES: the caller has taken the socket from its loop's ready list.
   void Read();
-  // REQUIRES: the caller has both loops to itself, and clears the old loop's ready list.
+  // REQUIRES: the caller has both loops to itself, and clears the old loop's ready lists.
   void MoveTo(LoopState& loop);
 
   // For the engine, while the batch is lent.
@@ -84,6 +84,9 @@ class ClientSocket final : private Poller::Watcher {
   };
 
   void OnReady(Poller::Ready ready) override;
+  std::deque<ClientSocket*>& ready_list() {
+    return shakes_hands_ ? loop_->handshakes : loop_->ready;
+  }
   void OnRoom();
   void AwaitRoom();
   void Watch();

@@ -27,6 +27,7 @@ void IoLoops::Replace(Threads threads, absl::Span<SocketLink* const> links) {
   const Threads old = std::exchange(threads_, std::move(threads));
   for (const auto& thread : old) thread->Stop(inbox());
   own_.state().ready.clear();
+  own_.state().handshakes.clear();
   for (SocketLink* link : links) link->MoveTo(LeastUsed());
   env_.wake_engine();
 }

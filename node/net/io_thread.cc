@@ -93,10 +93,13 @@ void IoThread::Run() {
     if (stops_) return;
     // The engine wakes this thread when it has made room for the events that are left.
     const bool backed_up = !PublishEvents();
+    const bool shakes_hands = loop_.has_handshakes();
+    const int64_t begin_ns = shakes_hands ? env_.clock.MonotonicNanos() : 0;
     HandleMessages();
     if (!backed_up && (loop_.ready_count() > 0 || PauseNanos() < kPauseNanosMin)) ReadSome(polled);
+    if (shakes_hands && PublishEvents()) loop_.ShakeHands(begin_ns);
     memory.Report();
-    const bool idle = !PublishEvents() || loop_.ready_count() == 0;
+    const bool idle = !PublishEvents() || (loop_.ready_count() == 0 && !loop_.has_handshakes());
     const int64_t pause_ns = idle ? PauseNanos() : 0;
     const bool pauses = pause_ns >= kPauseNanosMin;
     if (pauses) waker_.Pause(pause_ns);

@@ -16,6 +16,7 @@
 #include "boost/asio/ip/tcp.hpp"
 #include "boost/asio/ip/v6_only.hpp"
 #include "boost/asio/local/stream_protocol.hpp"
+#include "node/net/accepted_socket.h"
 #include "node/net/open_socket.h"
 #include "slots/base/strings.h"
 #include "slots/ids.h"
@@ -58,6 +59,8 @@ struct Listeners::Listener final : Poller::Watcher {
   const Entrance entrance;
   const bool is_unix;
   State state = State::kDrained;
+  // The `tcp-keepalive` that new sockets inherit, which saves five system calls for each.
+  std::optional<int64_t> keepalive_seconds;
 };
 
 Listeners::Listeners(boost::asio::io_context& io, Poller& poller, const Config& config,
@@ -79,9 +82,11 @@ void Listeners::Accept() {
     // A handshake costs much more than a connection in clear text.
     int64_t left = listener->entrance.tls ? config_.max_new_tls_connections_per_cycle
                                           : config_.max_new_connections_per_cycle;
+    Entrance entrance = listener->entrance;
+    entrance.has_tcp_options = listener->keepalive_seconds == config_.tcp_keepalive;
     for (; left > 0 && listener->state == Listener::State::kReady; --left) {
       const int descriptor = AcceptOne(*listener);
-      if (descriptor >= 0) clients.emplace_back(descriptor, listener->entrance);
+      if (descriptor >= 0) clients.emplace_back(descriptor, entrance);
     }
   }
   for (const auto& [descriptor, entrance] : clients) callbacks_.on_client(descriptor, entrance);
@@ -250,6 +255,9 @@ absl::Status Listeners::Listen(const stream_protocol::endpoint& endpoint, const 
   if (!error && family == AF_INET6) {
     acceptor.set_option(boost::asio::ip::v6_only(true), error);
   }
+  // Whether an MPTCP socket inherits options depends on the kernel's version.
+  const bool inherits = family != AF_UNIX && !config_.mptcp;
+  if (!error && inherits) SetTcpOptions(acceptor.native_handle(), config_.tcp_keepalive);
   if (!error) acceptor.bind(endpoint, error);
   if (error.value() == EADDRNOTAVAIL)
     return absl::NotFoundError(StrCat(name, ": ", error.message()));
@@ -264,6 +272,7 @@ absl::Status Listeners::Listen(const stream_protocol::endpoint& endpoint, const 
   }
   auto listener =
       std::make_unique<Listener>(poller_, std::move(acceptor), entrance, family == AF_UNIX);
+  if (inherits) listener->keepalive_seconds = config_.tcp_keepalive;
   if (!poller_.Add(listener->acceptor.native_handle(), *listener)) {
     return absl::UnavailableError(StrCat(name, ": cannot be watched"));
   }

@@ -23,6 +23,7 @@ namespace slotmesh::node {
 struct Entrance {
   bool tls = false;
   bool single_port = false;
+  bool has_tcp_options = false;  // The socket has inherited those of SetTcpOptions().
 };
 
 class Listeners {

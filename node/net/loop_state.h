@@ -67,9 +67,10 @@ struct LoopState {
   Poller poller;
   PollPacer pacer;  // The engine never pauses, so it ignores the pacer of its own sockets.
   SpareBuffers buffers;
-  std::deque<ClientSocket*> ready;  // Sockets that have something to read or to parse.
-  std::deque<SocketEvent> events;   // Events that the engine has yet to get.
-  bool wakes_engine = false;        // The engine awaits an event emitted since its last wake-up.
+  std::deque<ClientSocket*> ready;       // Sockets that have something to read or to parse.
+  std::deque<ClientSocket*> handshakes;  // The same, of sockets whose TLS handshake is under way.
+  std::deque<SocketEvent> events;        // Events that the engine has yet to get.
+  bool wakes_engine = false;  // The engine awaits an event emitted since its last wake-up.
 };
 
 }  // namespace slotmesh::node

@@ -26,6 +26,7 @@ constexpr int kSendRoundsMax = 16;
 constexpr int64_t kYieldMicros = 200;
 // A turn may take this multiple of its fsync, so that many clients still share one.
 constexpr int64_t kTurnPerSync = 4;
+constexpr int kPollsBeforeSyncMax = 16;
 
 }  // namespace
 
@@ -105,7 +106,7 @@ void Server::Admit(int descriptor, Entrance entrance) {
   ++engine().stats.connections_received;
   if (addresses->unix_socket) {
     addresses->remote = addresses->local = StrCat(config.unixsocket, ":0");
-  } else {
+  } else if (!entrance.has_tcp_options) {
     SetTcpOptions(descriptor, config.tcp_keepalive);
   }
   // Outside cluster mode, the single port is one more ordinary port.
@@ -151,9 +152,11 @@ void Server::RunTurn() {
   const uint64_t commands_before = stats.commands_processed;
   Tell(engine(), &ServerObserver::OnLoop, false);
   RunRequests();
+  JoinSync();
   RunResumed();
   Tell(engine(), &ServerObserver::OnLoop, true);
   SendReplies();
+  ShakeHands(begin_ns);
   pending_.in_turn = false;
   AskForTurnIfNeeded();
   const int64_t micros = (engine().clock.MonotonicNanos() - begin_ns) / kNanosPerMicro;
@@ -169,15 +172,22 @@ void Server::ServeOthers() {
   loops_.own().poller().Poll();
   RunRequests();
   SendReplies();
+  ShakeHands(engine().turn_ns);
   trigger_.Post();
 }
 
-// Each socket reads at most once in a turn. Events that arrived before a new client come first, so
-// that a client which has left does not count against maxclients.
+// Events that arrived before a new client come first, so that a client which has left does not
+// count against maxclients.
 void Server::RunRequests() {
   ShareSettings();
   run_queue_.set_deadline(engine().turn_ns +
                           std::max(kTurnNanos, kTurnPerSync * std::exchange(sync_ns_, 0)));
+  RunArrived();
+  listeners_.Accept();
+}
+
+// Each socket reads at most once.
+void Server::RunArrived() {
   loops_.CollectEvents();
   HandleEvents();
   SocketLoop& own = loops_.own();
@@ -185,7 +195,27 @@ void Server::RunRequests() {
     HandleEvents();
   }
   run_queue_.Run();
-  listeners_.Accept();
+}
+
+// With `appendfsync always`, the requests that have arrived during the turn share its sync.
+void Server::JoinSync() {
+  const auto has_write = [](Connection* one) { return one->client().has_unsent_write; };
+  const Config& config = engine().config;
+  if (!config.appendonly || config.appendfsync != Fsync::kAlways) return;
+  if (std::none_of(pending_.writes.begin(), pending_.writes.end(), has_write)) return;
+  for (int poll = 0; poll < kPollsBeforeSyncMax && !run_queue_.late(); ++poll) {
+    if (!loops_.own().poller().Poll() && !loops_.has_events()) return;
+    BeginTurn();
+    RunArrived();
+  }
+}
+
+// The poll lets the requests that arrive meanwhile precede the next handshake.
+void Server::ShakeHands(int64_t turn_begin_ns) {
+  SocketLoop& own = loops_.own();
+  if (!own.has_handshakes()) return;
+  own.ShakeHands(turn_begin_ns);
+  own.poller().Poll();
 }
 
 void Server::HandleEvents() {
@@ -263,7 +293,7 @@ void Server::ShareSettings() {
 void Server::AskForTurnIfNeeded() {
   const bool has_work = !pending_.writes.empty() || !pending_.resumes.empty() ||
                         !loops_.inbox().empty() || loops_.own().ready_count() > 0 ||
-                        listeners_.ready() || !run_queue_.empty();
+                        loops_.own().has_handshakes() || listeners_.ready() || !run_queue_.empty();
   if (has_work) trigger_.Post();
 }
 

@@ -2,8 +2,9 @@
 // docs/internals/network.md follows a request through the files.
 //
 // A turn accepts new clients, runs the requests that the sockets have reported, resumes clients
-// whose wait has ended, and then sends all replies. Requests that do not fit into kTurnNanos wait
-// for the next turn, so replicas, timers and background jobs are served in between.
+// whose wait has ended, sends all replies, and continues TLS handshakes. Requests that do not fit
+// into kTurnNanos wait for the next turn, so replicas, timers and background jobs are served in
+// between.
 //
 // Engine thread only. An error of one connection
 // ends only that connection.
@@ -96,6 +97,9 @@ class Server {
 
   void RunTurn();
   void RunRequests();
+  void RunArrived();
+  void JoinSync();
+  void ShakeHands(int64_t turn_begin_ns);
   void HandleEvents();
   void RunResumed();
   bool FlushWrites();

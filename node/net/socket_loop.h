@@ -5,6 +5,7 @@
 #ifndef SLOTMESH_NODE_NET_SOCKET_LOOP_H_
 #define SLOTMESH_NODE_NET_SOCKET_LOOP_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <deque>
 #include <variant>
@@ -32,16 +33,34 @@ class SocketLoop final : public IoLoop {
   Poller& poller() { return state_.poller; }
   size_t ready_count() const { return state_.ready.size(); }
   // Lets the socket read that has been ready for longest. Returns false if none is ready.
-  bool ReadNext() {
-    if (state_.ready.empty()) return false;
-    ClientSocket* socket = state_.ready.front();
-    state_.ready.pop_front();
-    socket->Read();
-    return true;
+  bool ReadNext() { return ReadFirst(state_.ready); }
+
+  // A step of a TLS handshake costs as much as a hundred requests, so handshakes have their own
+  // queue.
+  bool has_handshakes() const { return !state_.handshakes.empty(); }
+  // Runs one step, and further ones for as long as the caller has served requests since `since_ns`.
+  // So a request waits for one step, and under full load the handshakes get half of the time.
+  void ShakeHands(int64_t since_ns) {
+    const int64_t now_ns = state_.clock.MonotonicNanos();
+    const int64_t end_ns = now_ns + std::min(now_ns - since_ns, kHandshakesNanosMax);
+    size_t left = state_.handshakes.size();
+    while (ReadFirst(state_.handshakes) && --left > 0 && state_.clock.MonotonicNanos() < end_ns) {
+    }
   }
+
   std::deque<SocketEvent>& events() { return state_.events; }
 
  private:
+  static constexpr int64_t kHandshakesNanosMax = 10'000'000;
+
+  static bool ReadFirst(std::deque<ClientSocket*>& sockets) {
+    if (sockets.empty()) return false;
+    ClientSocket* socket = sockets.front();
+    sockets.pop_front();
+    socket->Read();
+    return true;
+  }
+
   LoopState state_;
 };
 

@@ -70,7 +70,9 @@ void RequestBatch::Clear() {
 }
 
 absl::Span<char> RequestParser::PrepareRead() {
-  if (!big_incomplete()) return buffer_.PrepareTail(kReadChunk);
+  // A request that the last read has cut suggests a long pipeline.
+  if (!big_incomplete())
+    return buffer_.PrepareTail(buffer_.size() == 0 ? kReadChunk : 2 * kReadChunk);
   if (big_filled_ == big_->capacity()) {
     StringBuffer::Reallocate(big_, std::min(big_size(), big_filled_ * 2));
   }

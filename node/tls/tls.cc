@@ -125,6 +125,9 @@ absl::Status TrustSystem(SSL_CTX* context) {
 void SetSessions(SSL_CTX* context, const Config& config) {
   SSL_CTX_set_session_id_context(
       context, reinterpret_cast<const unsigned char*>(kSessionKind.data()), kSessionKind.size());
+  // A ticket may be used again. OpenSSL's second one would parse the client's certificate once
+  // more.
+  SSL_CTX_set_num_tickets(context, 1);
   if (!config.tls_session_caching) {
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
     return;
@@ -132,6 +135,14 @@ void SetSessions(SSL_CTX* context, const Config& config) {
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_SERVER);
   SSL_CTX_sess_set_cache_size(context, config.tls_session_cache_size);
   SSL_CTX_set_timeout(context, config.tls_session_cache_timeout);
+}
+
+// If the certificate's file has no chain, OpenSSL builds and verifies one in each handshake. This
+// builds the same chain once. After a failure, the handshakes still do.
+void BuildChainOnce(SSL_CTX* context) {
+  STACK_OF(X509)* chain = nullptr;
+  SSL_CTX_get0_chain_certs(context, &chain);
+  if (chain == nullptr && SSL_CTX_build_cert_chain(context, 0) != 1) ERR_clear_error();
 }
 
 int VerificationOf(TlsAuthClients auth) {
@@ -267,6 +278,7 @@ absl::Status Tls::Apply(const Config& config) {
   if (status.ok() && config.tls_http) status = MakeContext(config, server, &accepts_http);
   if (!status.ok()) return status;
   SetSessions(accepts.get(), config);
+  BuildChainOnce(accepts.get());
   SSL_CTX_set_verify(accepts.get(), VerificationOf(config.tls_auth_clients), nullptr);
   SSL_CTX_set_verify(connects.get(), SSL_VERIFY_PEER, nullptr);
   certificates_ = {.server = Describe(SSL_CTX_get0_certificate(accepts.get())),

@@ -33,7 +33,7 @@ class TlsSession {
   // follows (state()). Goes on with the handshake, too.
   size_t Read(absl::Span<char> space);
   // There may be more to Read() without anything new arriving.
-  bool has_unread() const;
+  bool has_unread() const { return !drained_; }
   // Encrypts `bytes` into output(). False if that cannot be, before the handshake is done or after
   // the end.
   bool Write(std::string_view bytes);
@@ -67,7 +67,7 @@ class TlsSession {
   std::string output_;
   std::string error_;
   State state_ = State::kShakesHands;
-  bool drained_ = true;  // Read() has returned 0 since the last Take().
+  bool drained_ = true;  // Read() would return 0 until the next Take().
 };
 
 // The files that the tls-* settings name, and how they are: another text once one has changed.

@@ -1,8 +1,6 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
-#include <array>
-
 #include "node/tls/tls.h"
 #include "slots/base/check.h"
 
@@ -60,20 +58,16 @@ void TlsSession::Take(std::string_view arrived) {
 }
 
 size_t TlsSession::Read(absl::Span<char> space) {
-  if (state_ == State::kFailed || state_ == State::kEnded) {
+  if (drained_ || state_ == State::kFailed || state_ == State::kEnded) {
     drained_ = true;
     return 0;
   }
   size_t bytes = 0;
   ForgetOthersErrors();
   Follow(SSL_read_ex(ssl_, space.data(), space.size(), &bytes));
-  drained_ = bytes == 0;
-  return bytes;
-}
-
-bool TlsSession::has_unread() const {
   // The beginning of a record is pending, too.
-  return !drained_ && (SSL_has_pending(ssl_) != 0 || BIO_pending(arrived_) > 0);
+  drained_ = bytes == 0 || (SSL_has_pending(ssl_) == 0 && BIO_pending(arrived_) == 0);
+  return bytes;
 }
 
 bool TlsSession::Write(std::string_view bytes) {
@@ -116,11 +110,10 @@ void TlsSession::Follow(int result) {
 }
 
 void TlsSession::Collect() {
-  std::array<char, 4096> bytes;
-  for (int read = BIO_read(sent_, bytes.data(), bytes.size()); read > 0;
-       read = BIO_read(sent_, bytes.data(), bytes.size())) {
-    output_.append(bytes.data(), static_cast<size_t>(read));
-  }
+  const auto bytes = static_cast<int>(BIO_pending(sent_));
+  if (bytes == 0) return;
+  output_.resize(output_.size() + bytes);
+  CHECK_EQ(BIO_read(sent_, output_.data() + output_.size() - bytes, bytes), bytes);
 }
 
 }  // namespace slotmesh::node
