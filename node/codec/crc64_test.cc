@@ -27,7 +27,7 @@ TEST(Crc64Test, CheckValue) {
 
 TEST(Crc64Test, AllLengthsAndCutsAgreeWithTheDefinition) {
   std::mt19937 random(1);
-  std::string bytes(200, '\0');
+  std::string bytes(700, '\0');
   for (char& c : bytes) c = static_cast<char>(random());
   for (size_t n = 0; n <= bytes.size(); ++n) {
     const std::string_view head = std::string_view(bytes).substr(0, n);

@@ -41,7 +41,8 @@ bool ExpandLzf(std::string_view packed, std::span<char> out) {
     if (kind == 0) {
       const size_t length = head + 1;
       if (left >= kLiteralsMax && room >= kLiteralsMax) [[likely]] {
-        std::memcpy(to, in, kLiteralsMax);  // A constant size needs no call.
+        // Clang would merge a plain memcpy with the one below into a call.
+        __builtin_memcpy_inline(to, in, kLiteralsMax);
       } else if (length <= left && length <= room) {
         std::memcpy(to, in, length);
       } else {

@@ -182,21 +182,23 @@ uint8_t* WritePair(const Element& field, const Element& value, uint8_t* out) {
   return value.Write(field.Write(out + 1));
 }
 
+template <size_t kWord>
+void CopyBothEnds(const char* from, size_t size, uint8_t* to) {
+  __builtin_memcpy_inline(to, from, kWord);
+  __builtin_memcpy_inline(to + size - kWord, from + size - kWord, kWord);
+}
+
 // Copies `size` bytes and returns their end. Two overlapping words cover the usual fields and
 // values in less time than a call of memcpy takes.
-inline uint8_t* CopyShortText(const char* from, size_t size, uint8_t* to) {
-  const auto copy_both_ends = [&](size_t word) {
-    std::memcpy(to, from, word);
-    std::memcpy(to + size - word, from + size - word, word);
-  };
+[[gnu::always_inline]] inline uint8_t* CopyShortText(const char* from, size_t size, uint8_t* to) {
   if (size > 32 || size < 4) {
     std::memcpy(to, from, size);
   } else if (size >= 16) {
-    copy_both_ends(16);
+    CopyBothEnds<16>(from, size, to);
   } else if (size >= 8) {
-    copy_both_ends(8);
+    CopyBothEnds<8>(from, size, to);
   } else {
-    copy_both_ends(4);
+    CopyBothEnds<4>(from, size, to);
   }
   return to + size;
 }
