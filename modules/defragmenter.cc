@@ -73,10 +73,12 @@ slotmesh::node::Object* RedisModuleType::Relocate(Object* object,
                                                   slotmesh::node::MemoryMover& mover,
                                                   slotmesh::node::RelocationPlace* place,
                                                   const KeyPlace& key) const {
+  const slotmesh::node::Engine& engine = slotmesh::modules::TheModules().engine();
+  place->done = engine.config.activedefrag != slotmesh::node::ActiveDefrag::kYes;
+  if (place->done) return object;
   auto* value = mover.Move(static_cast<slotmesh::modules::ModuleValue*>(object));
   place->done = methods.defrag == nullptr;
   if (place->done) return value;
-  const slotmesh::node::Engine& engine = slotmesh::modules::TheModules().engine();
   const bool is_big = FreeEffortAt(*value, key) >
                       static_cast<uint64_t>(engine.config.active_defrag_max_scan_fields);
   if (is_big && place->further++ == 0) return value;

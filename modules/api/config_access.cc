@@ -26,6 +26,7 @@ std::optional<RedisModuleConfigType> ConfigTypeOf(const char* name) {
   if (const ModuleConfig* config = FindModuleConfig(TheModules(), name)) return config->type();
   const node::Directive* directive = node::FindDirective(name);
   if (directive == nullptr || directive->Has(node::kRepeated)) return std::nullopt;
+  if (directive->Has(node::kBoolForModules)) return REDISMODULE_CONFIG_TYPE_BOOL;
   const node::DirectiveField& field = directive->field;
   if (std::holds_alternative<node::BoolField>(field)) return REDISMODULE_CONFIG_TYPE_BOOL;
   if (std::holds_alternative<node::EnumField>(field)) return REDISMODULE_CONFIG_TYPE_ENUM;

@@ -454,8 +454,6 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   parts->cron.OnTick([parts = parts.get()] { parts->migrator.Tick(); });
   parts->cron.OnTick([parts = parts.get()] {
     parts->defragmentation.Tick();
-    // Defragmentation has turned huge pages off for good.
-    if (parts->engine.stats.defrag.running_percent != 0) parts->huge_pages.Cancel();
     parts->huge_pages.OnMemoryUse(parts->engine.used_memory_bytes);
   });
   status = parts->settings.Begin();

@@ -58,7 +58,8 @@ absl::Status Settings::Begin() {
     return server_.FollowIoThreads();
   });
   store_.OnChange({"activedefrag"}, [](const Config& config) {
-    if (!config.activedefrag || AllocatorMover().able()) return absl::OkStatus();
+    if (config.activedefrag != ActiveDefrag::kYes || AllocatorMover().able())
+      return absl::OkStatus();
     return absl::UnimplementedError(
         "Active defragmentation cannot be enabled: the allocator has no means for it");
   });

@@ -39,6 +39,7 @@ enum class SanitizePayload : uint8_t { kNo = 0, kYes = 1, kClients = 2 };
 enum class OomScoreAdj : uint8_t { kNo = 0, kRelative = 1, kAbsolute = 2 };
 enum class PubsubDefault : uint8_t { kResetChannels = 0, kAllChannels = 1 };
 enum class TlsAuthClients : uint8_t { kNo = 0, kYes = 1, kOptional = 2 };
+enum class ActiveDefrag : uint8_t { kNo = 0, kYes = 1, kAuto = 2 };
 enum class EndpointType : uint8_t { kIp = 0, kHostname = 1, kUnknown = 2 };
 enum class PropagationError : uint8_t { kIgnore = 0, kPanic = 1, kPanicOnReplicas = 2 };
 enum class RdbVersionCheck : uint8_t { kStrict = 0, kRelaxed = 1 };
@@ -230,7 +231,7 @@ struct Config {
   bool lazyfree_lazy_eviction = true, lazyfree_lazy_expire = true, lazyfree_lazy_server_del = true;
   bool lazyfree_lazy_user_del = true, lazyfree_lazy_user_flush = true;
   bool activerehashing = true;
-  bool activedefrag = false;
+  ActiveDefrag activedefrag = ActiveDefrag::kAuto;
   int64_t active_defrag_cycle_min = 1, active_defrag_cycle_max = 25, active_defrag_cycle_us = 500;
   int64_t active_defrag_threshold_lower = 10, active_defrag_threshold_upper = 100;
   uint64_t active_defrag_ignore_bytes = 100ull << 20;

@@ -193,7 +193,7 @@ constexpr Directive kTable[] = {
     Bool("lazyfree-lazy-user-del", "", 0, kLive, &Config::lazyfree_lazy_user_del),
     Bool("lazyfree-lazy-user-flush", "", 0, kLive, &Config::lazyfree_lazy_user_flush),
     Bool("activerehashing", "", 0, kNever, &Config::activerehashing),
-    Bool("activedefrag", "", 0, kLive, &Config::activedefrag),
+    Enum<&Config::activedefrag>("activedefrag", "", kBoolForModules, kLive, kActiveDefrags),
     Int("active-defrag-cycle-min", "", 0, kLive, &Config::active_defrag_cycle_min, 1, 99),
     Int("active-defrag-cycle-max", "", 0, kLive, &Config::active_defrag_cycle_max, 1, 99),
     Int("active-defrag-cycle-us", "", 0, kLive, &Config::active_defrag_cycle_us, 0, 100000),

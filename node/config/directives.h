@@ -38,9 +38,10 @@ enum DirectiveFlag : uint32_t {
   kNotWhileBeside = 1u << 8,   // The same only of what is loaded beside the data that is served.
   kReapplied = 1u << 9,   // CONFIG SET of the same value counts as a change, as of a file's name.
   kOfOneNode = 1u << 10,  // Its value describes one node, so the single port cannot set it.
-  kSharedAtStart = 1u << 11,  // Immutable, but the cluster may set it for a node's next start.
-  kCheckedByUse = 1u << 12,   // Only the hook that applies a value can tell whether it is valid.
-  kNotBackedUp = 1u << 13,    // A restored cluster must not take it over from the original.
+  kSharedAtStart = 1u << 11,   // Immutable, but the cluster may set it for a node's next start.
+  kCheckedByUse = 1u << 12,    // Only the hook that applies a value can tell whether it is valid.
+  kNotBackedUp = 1u << 13,     // A restored cluster must not take it over from the original.
+  kBoolForModules = 1u << 14,  // An enum with "yes" and "no" that is a boolean in Redis.
 };
 
 using DirectiveWords = absl::Span<const std::string_view>;

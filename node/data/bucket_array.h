@@ -126,6 +126,11 @@ class BucketArray {
     if (allocated() && !is_directory()) first_ = mover.Move(first_);
   }
 
+  // Repairs this object after a mover has copied its bytes from `original`.
+  void OnMovedFrom(const BucketArray& original) {
+    if (!original.is_directory()) directory_ = &first_;
+  }
+
   // Further buckets of chains.
   Bucket* NewOverflow();
   void FreeOverflow(Bucket* bucket);

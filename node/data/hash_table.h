@@ -93,6 +93,15 @@ class HashTable {
     word = (word & ~Bucket::kNoteMask) | (uint64_t{note} << Bucket::kNoteShift);
   }
 
+  // Adds the buckets for `count` elements, so that inserting them hashes none a second time. The
+  // count may come from a file, so this prepares for at most kReservedMax.
+  void Reserve(uint64_t count) {
+    buckets_.Allocate();
+    while (std::min(count, kReservedMax) * 2 > buckets_.size() * kGrowHalves + kSlackHalves)
+      Split();
+  }
+  static constexpr uint64_t kReservedMax = 1 << 16;
+
   // REQUIRES: no element matches it.
   Position Insert(uint64_t hash, Element* element, Note note = 0) {
     buckets_.Allocate();
@@ -200,6 +209,8 @@ class HashTable {
 
   // --- Defragmentation: buckets by number, as above. Invalidates Bucket pointers. ---
 
+  // See BucketArray::OnMovedFrom.
+  void OnMovedFrom(const HashTable& original) { buckets_.OnMovedFrom(original.buckets_); }
   // Moves the table's own memory there.
   void RelocateChain(uint32_t index, MemoryMover& mover);
   // Moves some buckets from *next on, with elements that are one allocation each and that only the

@@ -5,7 +5,9 @@
 #ifndef SLOTMESH_NODE_DATA_MEMORY_MOVER_H_
 #define SLOTMESH_NODE_DATA_MEMORY_MOVER_H_
 
+#include <cstddef>
 #include <cstdint>
+#include <iterator>
 
 namespace slotmesh::node {
 
@@ -26,10 +28,16 @@ class MemoryMover {
   // Both at once, for what only the caller points to: where it is now. Null stays null.
   template <typename T>
   T* Move(T* memory) {
-    void* copy = memory == nullptr ? nullptr : CopyElsewhere(memory);
+    return Move(memory, [](T& /*copy*/) {});
+  }
+  // If the object moves, `repair` gets the copy while the original is still readable.
+  template <typename T, typename Repair>
+  T* Move(T* memory, Repair repair) {
+    auto* copy = static_cast<T*>(memory == nullptr ? nullptr : CopyElsewhere(memory));
     if (copy == nullptr) return memory;
+    repair(*copy);
     Free(memory);
-    return static_cast<T*>(copy);
+    return copy;
   }
 
   // Allocations so far.
@@ -42,6 +50,26 @@ class MemoryMover {
   uint64_t moved_ = 0;
   uint64_t stayed_ = 0;
 };
+
+// The most elements that RebuildIfSmall() moves, in about ten microseconds.
+inline constexpr size_t kRebuiltElementsMax = 256;
+
+// Defragments a library's container, whose allocations a mover cannot reach, by moving its elements
+// to new ones.
+template <typename Container>
+void RebuildIfSmall(Container& container) {
+  if (container.size() > kRebuiltElementsMax) return;
+  const auto begin = std::make_move_iterator(container.begin());
+  const auto end = std::make_move_iterator(container.end());
+  if constexpr (requires { container.key_comp(); }) {
+    container = Container(begin, end, container.key_comp());
+  } else {
+    Container rebuilt;
+    rebuilt.reserve(container.capacity());  // The value's MemoryUsage() must not change.
+    rebuilt.assign(begin, end);
+    container.swap(rebuilt);
+  }
+}
 
 }  // namespace slotmesh::node
 

@@ -45,7 +45,7 @@ void ScoreSet::MoveMember(ScoredMember* from, ScoredMember* to) {
   tree_.Replace(*from, to);
 }
 
-bool ScoreSet::RelocateSome(uint64_t* next, MemoryMover& mover) {
+bool ScoreSet::RelocateSome(uint64_t* next, uint64_t* next_rank, MemoryMover& mover) {
   constexpr uint32_t kAtOnce = 4;  // Each member may take its chunk along.
   const auto move = [this](void* from, void* to) {
     MoveMember(static_cast<ScoredMember*>(from), static_cast<ScoredMember*>(to));
@@ -63,7 +63,7 @@ bool ScoreSet::RelocateSome(uint64_t* next, MemoryMover& mover) {
       mover.Free(member);
     });
   }
-  return *next >= table_.bucket_count();
+  return *next >= table_.bucket_count() && tree_.RelocateLeaf(next_rank, mover);
 }
 
 size_t ScoreSet::MemoryUsage() const {

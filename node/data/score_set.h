@@ -39,6 +39,8 @@ class ScoreSet {
   ScoreSet& operator=(const ScoreSet&) = delete;
 
   uint64_t size() const { return table_.size(); }
+  // See HashTable::Reserve.
+  void Reserve(uint64_t count) { table_.Reserve(count); }
   uint64_t hash_seed() const { return table_.seed(); }
   const ScoreTree& tree() const { return tree_; }
   Key KeyOf(std::string_view name) const { return {name, HashBytes(name, table_.seed())}; }
@@ -65,8 +67,13 @@ class ScoreSet {
     return table_.Scan(cursor, visit);
   }
 
-  // Defragmentation, as HashTable::RelocateSome. The tree's nodes stay.
-  bool RelocateSome(uint64_t* next, MemoryMover& mover);
+  // Defragmentation of the object itself. Returns where it is now.
+  ScoreSet* Relocate(MemoryMover& mover) {
+    return mover.Move(this, [this](ScoreSet& copy) { copy.table_.OnMovedFrom(table_); });
+  }
+  // Moves some members from the bucket `*next` on. After the last, moves the tree's nodes from
+  // `*next_rank` on. Returns true when both are done.
+  bool RelocateSome(uint64_t* next, uint64_t* next_rank, MemoryMover& mover);
 
   // Bytes of table, nodes and members. O(1).
   size_t MemoryUsage() const;

@@ -76,6 +76,9 @@ int ScoreTree::SearchLeaf(const Leaf& leaf, double score, std::string_view membe
   // Time series, copies and stored results add their members in ascending order.
   const bool is_last = leaf.next == nullptr && high > 0;
   if (is_last && CompareScored(score, member, *leaf.Get(high - 1)) > 0) return high;
+  // RDB files and DUMP payloads have them in descending order.
+  const bool is_first = leaf.previous == nullptr && high > 0;
+  if (is_first && CompareScored(score, member, *leaf.Get(0)) <= 0) return 0;
   while (low < high) {
     const int middle = (low + high) / 2;
     if (high - low > 3) {  // The next two that may be looked at.
@@ -294,6 +297,26 @@ void ScoreTree::MoveItems(void* from, int from_at, void* to, int to_at, int n, i
   source.Move(from_at + n, source, from_at, static_cast<int>(source.count) - from_at - n);
   source.count -= static_cast<uint64_t>(n);
   target.count += static_cast<uint64_t>(n);
+}
+
+bool ScoreTree::RelocateLeaf(uint64_t* rank, MemoryMover& mover) {
+  if (*rank >= size_) return true;
+  uint64_t left = *rank;
+  void** link = &root_;
+  for (int level = height_; level > 0; --level) {
+    Inner* const inner = mover.Move(static_cast<Inner*>(*link));
+    *link = inner;
+    int i = 0;
+    for (; left >= inner->below[i]; ++i) left -= inner->below[i];
+    link = &inner->child[i];
+  }
+  Leaf* const leaf = mover.Move(static_cast<Leaf*>(*link), [](Leaf& copy) {
+    if (copy.previous != nullptr) copy.previous->next = &copy;
+    if (copy.next != nullptr) copy.next->previous = &copy;
+  });
+  *link = leaf;
+  *rank += leaf->count - left;
+  return *rank >= size_;
 }
 
 void* ScoreTree::NewNode(int level) {

@@ -20,6 +20,7 @@
 #include <cstdint>
 
 #include "absl/functional/function_ref.h"
+#include "node/data/memory_mover.h"
 #include "node/data/scored_member.h"
 
 namespace slotmesh::node {
@@ -85,6 +86,10 @@ class ScoreTree {
   // Every member, in order.
   void ForEach(absl::FunctionRef<void(ScoredMember*)> visit) const;
 
+  // Defragmentation: moves the leaf that has the member of `*rank`, and the nodes above it.
+  // Advances
+  // `*rank` to the next leaf, and returns true if there is none.
+  bool RelocateLeaf(uint64_t* rank, MemoryMover& mover);
   // Bytes of the nodes.
   size_t MemoryUsage() const { return leaves_ * kLeafSize + inners_ * kInnerSize; }
   // How many nodes.

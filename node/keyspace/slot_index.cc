@@ -1,6 +1,7 @@
 #include "node/keyspace/slot_index.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "slots/base/check.h"
 
@@ -14,11 +15,18 @@ void SlotIndex::Allocate() {
 int SlotIndex::SlotOfRank(uint64_t rank) const {
   CHECK_LT(rank, total_);
   if (slots_ == 1) return 0;
-  int group = 0;
-  for (; rank >= groups_[group]; ++group) rank -= groups_[group];
-  int slot = group * kGroup;
-  for (; rank >= counts_[slot]; ++slot) rank -= counts_[slot];
-  return slot;
+  // A step over several counts takes hardly longer than one over a single count.
+  const auto find = [&rank](const std::vector<uint64_t>& counts, size_t at) {
+    constexpr size_t kStep = 8;
+    for (; at + kStep <= counts.size(); at += kStep) {
+      const uint64_t sum = std::accumulate(&counts[at], &counts[at] + kStep, uint64_t{0});
+      if (rank < sum) break;
+      rank -= sum;
+    }
+    for (; rank >= counts[at]; ++at) rank -= counts[at];
+    return at;
+  };
+  return static_cast<int>(find(counts_, find(groups_, 0) * kGroup));
 }
 
 int SlotIndex::NextNonEmpty(int slot) const {

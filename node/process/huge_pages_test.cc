@@ -22,13 +22,21 @@ TEST(DeferredHugePagesTest, TheyBeginWithEnoughDataAndOnlyOnce) {
   EXPECT_TRUE(HugePagesAreOff());
 }
 
-TEST(DeferredHugePagesTest, TheyStayOffIfTheyWereOffOrAreCancelled) {
-  for (const bool were_off : {false, true}) {
-    AvoidHugePages(were_off);
-    DeferredHugePages pages;
-    if (!were_off) pages.Cancel();
-    pages.OnMemoryUse(DeferredHugePages::kUsedBytesMin);
-    EXPECT_TRUE(HugePagesAreOff()) << were_off;
+TEST(DeferredHugePagesTest, TheyStayOffIfTheyWereOff) {
+  AvoidHugePages(true);
+  DeferredHugePages pages;
+  pages.OnMemoryUse(DeferredHugePages::kUsedBytesMin);
+  EXPECT_TRUE(HugePagesAreOff());
+}
+
+TEST(DeferredHugePagesTest, TheyAreOffWhileTheDataIsSmallerThanItWas) {
+  AvoidHugePages(false);
+  DeferredHugePages pages;
+  const std::pair<uint64_t, bool> steps[] = {{800, true}, {700, true},  {699, false}, {799, false},
+                                             {800, true}, {100, false}, {199, false}, {200, true}};
+  for (const auto& [megabytes, on] : steps) {
+    pages.OnMemoryUse(megabytes << 20);
+    EXPECT_NE(HugePagesAreOff(), on) << megabytes;
   }
 }
 

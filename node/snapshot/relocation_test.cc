@@ -13,10 +13,12 @@
 #include "node/journal/journal.h"
 #include "node/keyspace/relocator.h"
 #include "node/snapshot/snapshots.h"
+#include "node/types/array.h"
 #include "node/types/hash.h"
 #include "node/types/list.h"
 #include "node/types/set.h"
 #include "node/types/stream.h"
+#include "node/types/vector_set.h"
 #include "node/types/zset.h"
 
 // What was made by `new` may be a copy by now that was not.
@@ -121,6 +123,10 @@ Object* NewObject(ValueKind kind, const TypeSettings& settings) {
       return new Zset(settings, 1, 1);
     case ValueKind::kList:
       return new List;
+    case ValueKind::kArray:
+      return new Array;
+    case ValueKind::kVectorSet:
+      return new VectorSet({.dimensions = 2});
     default:
       return new Stream;
   }
@@ -158,11 +164,27 @@ void ChangeObject(Object& object, uint64_t number, const TypeSettings& settings)
       list.ExpectGrowth(element.size(), 1, settings);
       list.Push(end, element, settings);
     }
+  } else if (object.type->kind() == ValueKind::kArray) {
+    auto& array = static_cast<Array&>(object);
+    const uint64_t index = number % 5 == 0 ? Array::kIndexMax - number % 9000 : number / 2 % 200;
+    removes&& array.count() > 1 ? array.Delete(index) : array.Set(index, element);
+  } else if (object.type->kind() == ValueKind::kVectorSet) {
+    auto& set = static_cast<VectorSet&>(object);
+    std::mt19937_64 random(number);
+    set.Put(element, set.Encode({1, static_cast<float>(number % 100)}), /*effort=*/8, random);
+    set.SetAttributes(element, element);
+    if (removes && set.size() > 1) set.Remove(element);
+    set.CheckInvariants();
   } else {
     auto& stream = static_cast<Stream&>(object);
     const std::vector<std::string_view> pair = {"field", element};
     stream.Add(*stream.NextId(kRelocationNow), pair, settings);
     if (removes) stream.Trim({.by = StreamTrim::By::kLength, .length_max = number % 20 + 1});
+    stream.AddGroup("group", {}, 0);
+    StreamGroup& group = *stream.FindGroup("group");
+    if (group.FindConsumer(element) == nullptr) group.AddConsumer(element, kRelocationNow);
+    group.Assign(stream.last_id(), group.FindConsumer(element), kRelocationNow, 1);
+    group.CheckInvariants();
   }
 }
 
@@ -173,8 +195,9 @@ void WriteOnce(Keyspace& keyspace, std::mt19937_64 random) {
   const std::string name = "key" + std::to_string(random() % 300);
   const HashedKey key = keyspace.Hash(name, static_cast<int>(name.back() % 4) * 100);
   Database& db = keyspace.database(static_cast<int>(random() % kDatabases));
-  constexpr ValueKind kKinds[] = {ValueKind::kHash, ValueKind::kSet, ValueKind::kZset,
-                                  ValueKind::kList, ValueKind::kStream};
+  constexpr ValueKind kKinds[] = {ValueKind::kHash,     ValueKind::kSet,    ValueKind::kZset,
+                                  ValueKind::kList,     ValueKind::kStream, ValueKind::kArray,
+                                  ValueKind::kVectorSet};
   const uint64_t what = random() % 32;
   if (what == 0) {
     db.Delete(key, kRelocationNow);
@@ -186,9 +209,11 @@ void WriteOnce(Keyspace& keyspace, std::mt19937_64 random) {
   } else {
     EntryRef ref = db.FindWrite(key, kRelocationNow);
     if (!ref) {
-      ref = db.Insert(key,
-                      Entry::NewObject(name, NewObject(kKinds[random() % 5], settings), kNoExpiry),
-                      kRelocationNow);
+      ref =
+          db.Insert(key,
+                    Entry::NewObject(
+                        name, NewObject(kKinds[random() % std::size(kKinds)], settings), kNoExpiry),
+                    kRelocationNow);
     }
     if (ref->is_string()) return db.AppendString(ref, key, "more");
     for (int i = 0; i < 6; ++i) ChangeObject(*ref->object(), random(), settings);
@@ -243,6 +268,19 @@ TEST_P(Relocation, ChangesNothing) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Relocation, testing::Range<uint64_t>(1, 5));
+
+TEST(BigRelocation, ATreeOfThreeLevelsStaysLinked) {
+  constexpr uint64_t kMembers = 10'000;
+  const TypeSettings settings = {.hash_seed = 1};
+  Zset zset(settings, kMembers, 0);
+  for (uint64_t i = 0; i < kMembers; ++i)
+    zset.Put(std::to_string(i), static_cast<double>(i), settings);
+  RestlessMover mover(1);
+  RelocationPlace place;
+  while (!zset.RelocateSome(&place, mover)) continue;
+  EXPECT_EQ(place.further, kMembers);
+  zset.CheckInvariants();
+}
 
 // What is not done at once goes on where it was, unless the key has another value by then.
 TEST(BigRelocation, ValueThatIsReplacedIsLeftAlone) {

@@ -5,6 +5,8 @@
 #include <cstring>
 #include <iterator>
 
+#include "node/stats/memory.h"
+
 // Of jemalloc, where the binary is linked with it.
 extern "C" int mallctlnametomib(const char* name, size_t* mib, size_t* length)
     __attribute__((weak));
@@ -19,6 +21,7 @@ namespace {
 
 // MALLOCX_TCACHE_NONE. The thread's cache would hand out again what was freed just now.
 constexpr int kWithoutCache = 1 << 8;
+constexpr char kCacheEnabled[] = "thread.tcache.enabled";
 
 // What "experimental.utilization.query" answers.
 struct Utilization {
@@ -42,6 +45,11 @@ bool StandsBadly(const void* memory, const Utilization& use) {
 }
 
 }  // namespace
+
+AllocatorMover::Uncached::Uncached()
+    : was_enabled_(AllocatorNumber(kCacheEnabled, 0).value_or(0)) {}
+
+AllocatorMover::Uncached::~Uncached() { AllocatorNumber(kCacheEnabled, was_enabled_); }
 
 AllocatorMover::AllocatorMover() {
   size_t length = std::size(query_);

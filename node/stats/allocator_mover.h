@@ -16,6 +16,19 @@ namespace slotmesh::node {
 
 class AllocatorMover : public MemoryMover {
  public:
+  // Turns off the calling thread's cache of free blocks while it exists. RebuildIfSmall() needs
+  // that, because the cache would hand out the very blocks that are to be vacated.
+  class Uncached {
+   public:
+    Uncached();
+    ~Uncached();
+    Uncached(const Uncached&) = delete;
+    Uncached& operator=(const Uncached&) = delete;
+
+   private:
+    const uint64_t was_enabled_;
+  };
+
   AllocatorMover();
 
   // False: the allocator does not tell (sanitizers have their own). Nothing is moved then.

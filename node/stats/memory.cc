@@ -205,7 +205,8 @@ int64_t AllocatorGauge::NetOfThreads() const {
 }
 
 void AllocatorGauge::Refresh() {
-  others_ = static_cast<int64_t>(ReadMemoryUse().allocated_bytes) - NetOfThreads();
+  last_reading_ = ReadMemoryUse();
+  others_ = static_cast<int64_t>(last_reading_.allocated_bytes) - NetOfThreads();
 }
 
 // A thread that frees much is not idle. The target of a move frees frames that another thread has

@@ -97,6 +97,8 @@ class AllocatorGauge : public MemoryGauge {
   // Reading the allocator's statistics costs more than the rest of an idle tick.
   void RefreshIfDue(int64_t now_ms, bool busy);
   uint64_t used_bytes() const override;
+  // What the allocator reported at the last Refresh().
+  const MemoryUse& last_reading() const { return last_reading_; }
 
  private:
   struct Thread {
@@ -108,6 +110,7 @@ class AllocatorGauge : public MemoryGauge {
   std::array<Thread, kThreadsMax> threads_;
   std::atomic<size_t> count_{0};
   std::atomic<int64_t> reported_{0};  // The sum of all reporters, in bytes.
+  MemoryUse last_reading_;
   int64_t read_at_ms_ = 0;
   uint64_t freed_at_reading_ = 0;  // By the thread that calls RefreshIfDue().
   int64_t others_ = 0;  // In use at the last Refresh() that the threads have not allocated.

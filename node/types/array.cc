@@ -114,9 +114,9 @@ bool Array::Insert(absl::Span<const std::string_view> texts) {
   return true;
 }
 
-uint64_t Array::IndexInserted(uint64_t back) const {
-  const uint64_t newest = next_ == 0 ? length() - 1 : next_ - 1;
-  return back <= newest ? newest - back : length() - (back - newest);
+uint64_t Array::IndexInserted(uint64_t back, uint64_t length) const {
+  const uint64_t newest = next_ == 0 ? length - 1 : next_ - 1;
+  return back <= newest ? newest - back : length - (back - newest);
 }
 
 void Array::BecomeRing(uint64_t size) {
@@ -161,6 +161,16 @@ Array::Shape Array::shape() const {
     }
   }
   return shape;
+}
+
+bool Array::RelocateSome(uint64_t* next, MemoryMover& mover) {
+  if (*next == 0) RebuildIfSmall(slices_);
+  const auto slice = slices_.lower_bound(*next / kSliceIndices);
+  if (slice == slices_.end()) return true;
+  const uint64_t base = slice->first * kSliceIndices;
+  const uint32_t offset = slice->second.RelocateSome(std::max(*next, base) - base, mover);
+  *next = base + offset;
+  return offset == kSliceIndices && std::next(slice) == slices_.end();
 }
 
 Array* Array::Copy() const {

@@ -74,8 +74,9 @@ class Array : public Object {
   // many as fit and stand together. REQUIRES: size > 0.
   void InsertIntoRing(uint64_t size, absl::Span<const std::string_view> texts);
   // The index that was next `back` insertions before the last one, if the array is a ring of its
-  // length. REQUIRES: back < count().
-  uint64_t IndexInserted(uint64_t back) const;
+  // length. REQUIRES: back < count(), and `length` is length(), which a loop need compute only
+  // once.
+  uint64_t IndexInserted(uint64_t back, uint64_t length) const;
 
   struct Shape {
     uint64_t dense_slices = 0;
@@ -89,6 +90,8 @@ class Array : public Object {
   uint64_t slice_count() const { return slices_.size(); }
 
   Array* Copy() const;
+  // Defragmentation: moves some elements from the index `*next` on. Returns true after the last.
+  bool RelocateSome(uint64_t* next, MemoryMover& mover);
   // Bytes allocated. O(1).
   size_t MemoryUsage() const;
   void CheckInvariants() const;

@@ -13,6 +13,7 @@
 #include <optional>
 #include <string_view>
 
+#include "node/data/memory_mover.h"
 #include "node/resp/numbers.h"
 #include "node/types/set_member.h"
 
@@ -43,6 +44,9 @@ class ArrayCell {
   void Free() {
     if (is_long()) SetMember::Free(long_text());
     bits_ = 0;
+  }
+  void Relocate(MemoryMover& mover) {
+    if (is_long()) bits_ = reinterpret_cast<uint64_t>(mover.Move(long_text()));
   }
   ArrayCell Copy() const {
     ArrayCell copy = *this;

@@ -32,6 +32,12 @@ class ArrayValueType final : public ValueType {
     return AsArray(object).MemoryUsage();
   }
   Object* Copy(const Object& object) const override { return AsArray(object).Copy(); }
+  Object* Relocate(Object* object, MemoryMover& mover, RelocationPlace* place,
+                   const KeyPlace&) const override {
+    auto* moved = mover.Move(static_cast<Array*>(object));
+    place->done = moved->RelocateSome(&place->next, mover);
+    return moved;
+  }
   RdbType RdbTypeOf(const Object&) const override { return RdbType::kArray; }
 
   void Serialise(const Object& object, RdbWriter& writer) const override {

@@ -49,6 +49,15 @@ uint32_t ArraySlice::FirstOffset() const {
   return OffsetAt(at);
 }
 
+uint32_t ArraySlice::RelocateSome(uint32_t offset, MemoryMover& mover) {
+  constexpr uint32_t kAtOnce = 64;
+  if (offset == 0) cells_ = mover.Move(cells_);
+  uint32_t at = PlaceOf(offset);
+  for (const uint32_t end = std::min(places(), at + kAtOnce); at < end; ++at)
+    cells_[at].Relocate(mover);
+  return at == places() ? kIndices : OffsetAt(at);
+}
+
 uint32_t ArraySlice::LastOffset() const {
   uint32_t at = places() - 1;
   while (cells_[at].empty()) --at;

@@ -62,6 +62,10 @@ class ArraySlice {
     return true;
   }
 
+  // Defragmentation: moves the cells, and the texts of some from `offset` on. Returns the offset to
+  // continue at, or kIndices after the last.
+  uint32_t RelocateSome(uint32_t offset, MemoryMover& mover);
+
   // Bytes allocated, but for long texts.
   size_t MemoryUsage() const;
   void CheckInvariants() const;

@@ -186,8 +186,8 @@ TEST(ArrayTest, ARingOverwritesItsOldest) {
   array.InsertIntoRing(3, {"a", "b", "c", "d", "e"});
   EXPECT_EQ(ElementsOf(array), (Elements{{0, "d"}, {1, "e"}, {2, "c"}}));
   EXPECT_EQ(array.next(), 2u);
-  EXPECT_EQ(array.IndexInserted(0), 1u);
-  EXPECT_EQ(array.IndexInserted(2), 2u);
+  EXPECT_EQ(array.IndexInserted(0, array.length()), 1u);
+  EXPECT_EQ(array.IndexInserted(2, array.length()), 2u);
 }
 
 TEST(ArrayTest, ARingOfAnotherSizeKeepsItsNewestInOrder) {

@@ -87,6 +87,9 @@ class HashType final : public ValueType {
                    const KeyPlace&) const override {
     Hash* hash = mover.Move(static_cast<Hash*>(object));
     if (table_) {
+      hash->table_ = mover.Move(
+          hash->table_, [&](Hash::Table& copy) { copy.fields.OnMovedFrom(hash->table_->fields); });
+      hash->table_->expiries.reset(mover.Move(hash->table_->expiries.release()));
       place->done = hash->table_->fields.RelocateSome(&place->next, mover);
     } else {
       hash->pack_.Relocate(mover);
@@ -385,6 +388,7 @@ Hash* Hash::Copy() const {
   const uint64_t seed = table_->fields.seed();
   copy->ConvertToTable(seed);
   FieldTable& to = copy->table_->fields;
+  to.Reserve(table_->fields.size());
   for (uint32_t i = 0; i < table_->fields.bucket_count(); ++i) {
     table_->fields.VisitBucket(i, [&](FieldTable::Position at) {
       const HashField& field = *FieldTable::At(at);

@@ -80,6 +80,10 @@ class Hash : public Object {
   // `fields` more are about to be put in by one request: becomes a table now if these alone are too
   // many for a pack.
   void Expect(uint64_t fields, const TypeSettings& settings);
+  // See HashTable::Reserve.
+  void Reserve(uint64_t fields) {
+    if (is_table()) table_->fields.Reserve(fields);
+  }
   // False if it was not there.
   bool Remove(std::string_view field, const FieldClock& clock);
 

@@ -55,6 +55,7 @@ class PairsLoader final : public ValueLoader {
     if (left_ == 0) return part.FailEmpty(kNoFields);
     hash_ = std::make_unique<Hash>();
     hash_->Expect(left_, settings_);
+    hash_->Reserve(left_);
     return true;
   }
 

@@ -94,11 +94,9 @@ void List::Relink(ListNode* node) {
 }
 
 List* List::Relocate(MemoryMover& mover) {
-  auto* const moved = static_cast<List*>(mover.CopyElsewhere(this));
-  if (moved == nullptr) return this;
-  if (first_used_) moved->Relink(&moved->first_);
-  mover.Free(this);
-  return moved;
+  return mover.Move(this, [](List& copy) {
+    if (copy.first_used_) copy.Relink(&copy.first_);
+  });
 }
 
 bool List::RelocateSome(uint64_t* next, MemoryMover& mover) {

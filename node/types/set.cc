@@ -10,6 +10,7 @@
 
 #include "absl/status/status.h"
 #include "node/codec/rdb_writer.h"
+#include "node/data/listpack_repeats.h"
 #include "node/data/size_class.h"
 #include "node/resp/numbers.h"
 #include "slots/base/check.h"
@@ -86,6 +87,8 @@ class SetType final : public ValueType {
         set->listpack_.Relocate(mover);
         break;
       case Set::Form::kTable:
+        set->table_ =
+            mover.Move(set->table_, [&](SetTable& copy) { copy.OnMovedFrom(*set->table_); });
         place->done = set->table_->RelocateSome(&place->next, mover);
         break;
     }
@@ -158,6 +161,7 @@ Set* Set::FromIntegers(std::span<const int64_t> integers, const TypeSettings& se
     return set;
   }
   auto* set = new Set(Form::kTable, settings);
+  set->Reserve(integers.size());
   char digits[kInt64TextMax];
   for (const int64_t integer : integers) {
     const std::string_view text(digits, FormatInt64(integer, digits));
@@ -299,6 +303,7 @@ void Set::ConvertToListpack() {
 
 void Set::ConvertToTable(uint64_t seed) {
   auto* table = new SetTable(seed);
+  table->Reserve(size());
   ForEach([&](std::string_view member) {
     const uint64_t hash = HashBytes(member, seed);
     // A payload that was not checked in depth may hold a member twice.
@@ -351,6 +356,7 @@ std::string_view Set::Random(absl::BitGenRef random, ListpackText& scratch) cons
 Set* Set::Copy() const {
   const TypeSettings settings = {.hash_seed = form() == Form::kTable ? table_->seed() : 0};
   auto* copy = new Set(form(), settings);
+  copy->Reserve(size());
   switch (form()) {
     case Form::kIntset:
       copy->intset_ = Intset(intset_.raw());
@@ -429,7 +435,10 @@ class MembersLoader final : public ValueLoader {
     std::string_view member;
     for (; left_ > 0 && !part.at_end(); --left_) {
       if (!part.String(&member, &scratch_)) return false;
-      if (set_ == nullptr) set_.reset(Set::NewFor(member, left_, settings_));
+      if (set_ == nullptr) {
+        set_.reset(Set::NewFor(member, left_, settings_));
+        set_->Reserve(left_);
+      }
       if (!set_->Add(member, settings_)) return part.Fail(kMemberTwice);
     }
     return true;
@@ -444,6 +453,19 @@ class MembersLoader final : public ValueLoader {
   bool begun_ = false;
   std::string scratch_;
 };
+
+// Returns true if adding the members one by one would give this very listpack.
+bool IsFinalListpack(const ListpackView& members, const TypeSettings& settings) {
+  if (members.count() > settings.set_max_listpack_entries) return false;
+  for (ListpackPos at = members.First(); at != nullptr; at = members.Next(at)) {
+    const ListpackValue member = ListpackView::Get(at);
+    if (member.is_integer() || member.length > settings.set_max_listpack_value) return false;
+    const std::string_view text(member.text, member.length);
+    if (ParseInt64(text) || ListpackItem(text).EncodedSize() != ListpackView::ElementSize(at))
+      return false;
+  }
+  return true;
+}
 
 // The members of a compact form that has been checked, in the form that the settings want.
 absl::StatusOr<Object*> RefillSet(std::unique_ptr<Set> set, RdbReader& reader,
@@ -481,7 +503,11 @@ absl::StatusOr<Object*> LoadSet(RdbType form, RdbReader& reader, const TypeSetti
   if (!ListpackView::Valid(bytes, /*deep=*/true)) return MalformedSet(reader, "not a listpack");
   std::unique_ptr<Set> set(Set::FromBytes(Set::Form::kListpack, bytes, settings));
   if (set->empty()) return EmptySet(reader);
-  return RefillSet(std::move(set), reader, settings);
+  const ListpackView members(reinterpret_cast<const uint8_t*>(bytes.data()));
+  if (!IsFinalListpack(members, settings)) return RefillSet(std::move(set), reader, settings);
+  if (HasRepeatedText(members, /*stride=*/1, settings.hash_seed))
+    return MalformedSet(reader, kMemberTwice);
+  return set.release();
 }
 
 Set* Set::FromBytes(Form form, std::string_view valid_bytes, const TypeSettings& settings) {

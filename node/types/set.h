@@ -54,6 +54,10 @@ class Set : public Object {
   uint64_t size() const;
   bool empty() const { return size() == 0; }
   bool Contains(std::string_view member) const;
+  // See HashTable::Reserve.
+  void Reserve(uint64_t members) {
+    if (form() == Form::kTable) table_->Reserve(members);
+  }
   // False if it was there.
   bool Add(std::string_view member, const TypeSettings& settings);
   // False if it was not there.

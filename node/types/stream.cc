@@ -128,7 +128,7 @@ bool Stream::Delete(StreamId id) {
   if (block->second.live() == 1) {
     EraseBlock(block);
   } else {
-    ChangeBlock(block->second, [&] { block->second.MarkDeleted(entry); });
+    ChangeBlock(block->second, [&] { block->second.MarkDeleted(block->first, entry); });
   }
   --size_;
   max_deleted_id_ = std::max(max_deleted_id_, id);
@@ -160,11 +160,7 @@ uint64_t Stream::TrimBlock(Blocks::iterator at, const StreamTrim& trim) {
       --size_;
       return removed + 1;
     }
-    ChangeBlock(block, [&] { block.MarkDeleted(entry); });
-    // Marking may have moved the bytes.
-    const StreamId marked = entry.id;
-    more = block.First(id, &entry);
-    while (more && (entry.id != marked || !entry.deleted)) more = block.Next(id, &entry);
+    ChangeBlock(block, [&] { block.MarkDeleted(id, entry); });
     --size_;
     ++removed;
   }
@@ -319,6 +315,18 @@ Stream* Stream::Copy() const {
   }
   if (producers_ != nullptr) copy->producers_ = producers_->Copy();
   return copy;
+}
+
+Stream* Stream::Relocate(MemoryMover& mover) {
+  RebuildIfSmall(blocks_);
+  RebuildIfSmall(groups_);
+  size_t elements = 0;
+  for (auto& [name, group] : groups_) {
+    elements += 1 + group->consumers().size() + group->pending().size();
+    if (elements > kRebuiltElementsMax) break;
+    group.reset(group.release()->Relocate(mover));
+  }
+  return mover.Move(this);
 }
 
 bool Stream::RelocateSome(StreamId* next, MemoryMover& mover) {

@@ -109,8 +109,9 @@ class Stream : public Object {
   // How many nodes a radix tree of the blocks' ids would have (XINFO).
   uint64_t RadixNodes() const;
   Stream* Copy() const;
-  // Defragmentation: some blocks from *next on. True when the last is done. What else there is
-  // stays.
+  // Defragmentation: moves the object and its small groups. Returns where it is now.
+  Stream* Relocate(MemoryMover& mover);
+  // Moves some blocks from *next on. Returns true after the last.
   bool RelocateSome(StreamId* next, MemoryMover& mover);
   // Bytes allocated. Looks at each group, and at `samples` of its consumers (0: all).
   size_t MemoryUsage(size_t samples) const;

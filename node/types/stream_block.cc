@@ -92,12 +92,14 @@ void StreamBlock::Append(StreamId block_id, StreamId id, Words pairs) {
   pack_.Splice(pack_.end(), 0, {items.data(), items.size()});
 }
 
-void StreamBlock::MarkDeleted(const StreamEntry& entry) {
+void StreamBlock::MarkDeleted(StreamId block_id, StreamEntry& entry) {
   CHECK(!entry.deleted);
   CHECK_GT(live(), 1);
+  const ptrdiff_t from_end = pack_.end() - entry.at;
   // Flags take one byte before and after, so that nothing moves.
   pack_.Replace(entry.at, kDeleted | (entry.same_fields ? kSameFields : 0));
   SetCounts(live() - 1, deleted() + 1);
+  Read(block_id, pack_.end() - from_end, &entry);
 }
 
 void StreamBlock::Read(StreamId block_id, ListpackPos at, StreamEntry* entry) const {

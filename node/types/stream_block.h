@@ -49,8 +49,8 @@ class StreamBlock {
 
   // REQUIRES: `id` is above all ids in the block; `block_id` is the block's.
   void Append(StreamId block_id, StreamId id, Words pairs);
-  // Marks the entry. REQUIRES: it is not, and live() > 1.
-  void MarkDeleted(const StreamEntry& entry);
+  // Marks the entry, and reads it again at its new place. REQUIRES: it is not, and live() > 1.
+  void MarkDeleted(StreamId block_id, StreamEntry& entry);
 
   int64_t live() const { return ListpackView::Get(pack_.First()).integer; }
   int64_t deleted() const { return ListpackView::Get(pack_.Next(pack_.First())).integer; }

@@ -242,6 +242,7 @@ class StreamValueType : public ValueType {
   Object* Relocate(Object* object, MemoryMover& mover, RelocationPlace* place,
                    const KeyPlace&) const override {
     StreamId next = {place->next, place->further};
+    if (next == StreamId()) object = static_cast<Stream*>(object)->Relocate(mover);
     place->done = static_cast<Stream*>(object)->RelocateSome(&next, mover);
     place->next = next.ms;
     place->further = next.seq;

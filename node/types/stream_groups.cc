@@ -106,6 +106,18 @@ std::unique_ptr<StreamGroup> StreamGroup::Copy() const {
   return copy;
 }
 
+StreamGroup* StreamGroup::Relocate(MemoryMover& mover) {
+  for (auto& [name, consumer] : consumers_) {
+    consumer = std::make_unique<StreamConsumer>(*consumer);
+    for (const StreamId id : consumer->pending) pending_.at(id).consumer = consumer.get();
+  }
+  RebuildIfSmall(consumers_);
+  RebuildIfSmall(pending_);
+  RebuildIfSmall(given_back_);
+  if (by_delivery_) RebuildIfSmall(*by_delivery_);
+  return mover.Move(this);
+}
+
 size_t StreamGroup::MemoryUsage(size_t samples) const {
   size_t seen = 0;
   size_t of_consumers = 0;

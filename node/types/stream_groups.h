@@ -5,7 +5,7 @@
 // the set of ids that are its own. An entry that a consumer gave back stays pending and is nobody's
 // until somebody claims it. Names are bytes; groups and consumers are in the order of their names.
 //
-// Thread-compatible. A group owns its consumers, which stay where they are until they are removed.
+// Thread-compatible. A group owns its consumers, which only Relocate() moves.
 // Invariants: each pending entry either belongs to one consumer of the group and stands in that
 // consumer's set, or was given back; nothing else stands in either place. Cost: O(log n) per entry.
 #ifndef SLOTMESH_NODE_TYPES_STREAM_GROUPS_H_
@@ -23,6 +23,7 @@
 
 #include "absl/container/btree_map.h"
 #include "absl/container/btree_set.h"
+#include "node/data/memory_mover.h"
 #include "node/types/stream_id.h"
 
 namespace slotmesh::node {
@@ -98,6 +99,8 @@ class StreamGroup {
   bool RemovePending(StreamId id);
 
   std::unique_ptr<StreamGroup> Copy() const;
+  // Defragmentation of the group and its consumers. Returns where the group is now. O(n log n).
+  StreamGroup* Relocate(MemoryMover& mover);
   // Bytes allocated. Looks at `samples` consumers (0: all).
   size_t MemoryUsage(size_t samples) const;
   void CheckInvariants() const;

@@ -230,7 +230,7 @@ class ValueType {
 
   // Defragmentation: moves the object and its next parts, some ten microseconds' work; place->done
   // after the last part. Returns where the object is now. REQUIRES: no snapshot has the value in
-  // part. Types of which there are few values in many allocations leave all where it is.
+  // part. MemoryUsage() must not change.
   virtual Object* Relocate(Object* object, MemoryMover& mover, RelocationPlace* place,
                            const KeyPlace&) const;
 

@@ -51,39 +51,41 @@ class VectorGraph::Walk {
   }
   void Meet(const Hit& hit) {
     if (found_.size() == effort_ && hit.distance >= found_.front().distance) return;
-    Push<std::greater<>>(open_, hit);
+    open_.push_back(hit);
+    std::push_heap(open_.begin(), open_.end(), std::greater<>());
     if (filter_ != nullptr) {
       ++asked_;
       if (!filter_->accepts(graph_.at(hit.number))) return;
     }
-    if (found_.size() == effort_) Pop<std::less<>>(found_);
-    Push<std::less<>>(found_, hit);
+    if (found_.size() == effort_) return ReplaceFarthest(hit);
+    found_.push_back(hit);
+    if (found_.size() == effort_) std::make_heap(found_.begin(), found_.end());
   }
   // The nearest one whose links have not been followed. False if none can lead to anything nearer
   // than what is found.
   bool Next(Hit* hit) {
     if (open_.empty() || (filter_ != nullptr && asked_ >= filter_->asked_max)) return false;
-    *hit = Pop<std::greater<>>(open_);
+    std::pop_heap(open_.begin(), open_.end(), std::greater<>());
+    *hit = open_.back();
+    open_.pop_back();
     return found_.size() < effort_ || hit->distance <= found_.front().distance;
   }
   // Nearest first.
   std::vector<Hit> Finish() {
-    std::sort_heap(found_.begin(), found_.end(), std::less<>());
+    std::sort(found_.begin(), found_.end());
     return std::move(found_);
   }
 
  private:
-  template <typename Order>
-  static void Push(std::vector<Hit>& heap, const Hit& hit) {
-    heap.push_back(hit);
-    std::push_heap(heap.begin(), heap.end(), Order());
-  }
-  template <typename Order>
-  static Hit Pop(std::vector<Hit>& heap) {
-    std::pop_heap(heap.begin(), heap.end(), Order());
-    const Hit hit = heap.back();
-    heap.pop_back();
-    return hit;
+  // One pass down the heap does the work of a pop and a push.
+  void ReplaceFarthest(const Hit& hit) {
+    size_t at = 0;
+    for (size_t child = 1; child < found_.size(); child = 2 * at + 1) {
+      if (child + 1 < found_.size()) child += found_[child] < found_[child + 1];
+      if (!(hit < found_[child])) break;
+      found_[std::exchange(at, child)] = found_[child];
+    }
+    found_[at] = hit;
   }
 
   const VectorGraph& graph_;
@@ -92,7 +94,7 @@ class VectorGraph::Walk {
   size_t asked_ = 0;
   std::vector<uint64_t> seen_;
   std::vector<Hit> open_;   // A heap, the nearest on top.
-  std::vector<Hit> found_;  // A heap, the farthest on top.
+  std::vector<Hit> found_;  // Once it is full, a heap with the farthest on top.
 };
 
 std::vector<VectorGraph::Hit> VectorGraph::SearchLevel(const VectorView& query, int level,
@@ -102,16 +104,19 @@ std::vector<VectorGraph::Hit> VectorGraph::SearchLevel(const VectorView& query, 
   for (const Hit& hit : from) {
     if (walk.See(hit.number)) walk.Meet(hit);
   }
-  absl::InlinedVector<uint32_t, 64> fresh;
+  absl::InlinedVector<uint32_t, 64> fresh(shape_.room(level));
+  size_t unseen = size() - from.size();
   Hit next;
-  while (walk.Next(&next)) {
-    fresh.clear();
+  while (unseen > 0 && walk.Next(&next)) {
+    // The processor could not predict a branch on See().
+    size_t count = 0;
     for (const uint32_t number : nodes_[next.number]->links(shape_, level)) {
-      if (!walk.See(number)) continue;
-      fresh.push_back(number);
-      nodes_[number]->Prefetch(shape_);
+      fresh[count] = number;
+      count += walk.See(number);
     }
-    for (const uint32_t number : fresh) walk.Meet({Distance(query, number), number});
+    unseen -= count;
+    for (size_t i = 0; i < count; ++i) nodes_[fresh[i]]->Prefetch(shape_);
+    for (size_t i = 0; i < count; ++i) walk.Meet({Distance(query, fresh[i]), fresh[i]});
   }
   return walk.Finish();
 }
@@ -164,21 +169,13 @@ void VectorGraph::Unlink(uint32_t a, uint32_t b, int level) {
   nodes_[b]->RemoveLink(shape_, level, a);
 }
 
-// The paper's heuristic: visit(hit, other_way) for each, nearest first. What is nearer to one of
-// those before than to the node itself is reached through that one; links into other directions
-// are worth more.
-template <typename Visit>
-void VectorGraph::SplitByDirection(absl::Span<const Hit> nearest, Visit&& visit) const {
-  Hits ways;
-  for (const Hit& hit : nearest) {
-    const bool other_way =
-        ways.empty() || (hit.distance > kSameDistance &&
-                         std::none_of(ways.begin(), ways.end(), [&](const Hit& way) {
-                           return Distance(way.number, hit.number) < hit.distance;
-                         }));
-    if (other_way && ways.size() < kWaysMax) ways.push_back(hit);
-    if (!visit(hit, other_way)) return;
-  }
+// The paper's heuristic: a search reaches `hit` through one of the `nearer` nodes if that is nearer
+// to it than their common neighbour is. A link into another direction is worth more.
+bool VectorGraph::IsCovered(const Hit& hit, absl::Span<const Hit> nearer) const {
+  const VectorView vector = nodes_[hit.number]->vector();
+  return std::ranges::any_of(nearer.subspan(0, kWaysMax), [&](const Hit& way) {
+    return hit.distance <= kSameDistance || Distance(vector, way.number) < hit.distance;
+  });
 }
 
 // A full node gives up the link that it needs least, so that it can be linked to another, which
@@ -192,15 +189,15 @@ bool VectorGraph::MakeRoom(uint32_t number, int level, uint32_t for_whom, uint32
   linked.push_back({Distance(number, for_whom), for_whom});
   std::sort(linked.begin(), linked.end());
   uint32_t least = number;  // None.
-  uint32_t farthest = number;
-  SplitByDirection(linked, [&](const Hit& hit, bool other_way) {
+  // The node needs its farthest covered link least, or else its farthest link.
+  for (size_t at = linked.size(); at-- > 0;) {
+    const Hit& hit = linked[at];
     const size_t links = nodes_[hit.number]->links(shape_, level).size();
-    if (hit.number != for_whom && links <= links_left) return true;
-    farthest = hit.number;
-    if (!other_way) least = hit.number;
-    return true;
-  });
-  if (least == number) least = farthest;
+    if (hit.number != for_whom && links <= links_left) continue;
+    const bool covered = IsCovered(hit, {linked.data(), at});
+    if (covered || least == number) least = hit.number;
+    if (covered) break;
+  }
   if (least == for_whom) return false;
   Unlink(number, least, level);
   if (nodes_[for_whom]->links(shape_, level).size() + 2 <= links_max &&
@@ -215,10 +212,10 @@ bool VectorGraph::MakeRoom(uint32_t number, int level, uint32_t for_whom, uint32
 void VectorGraph::LinkNew(uint32_t number, int level, absl::Span<const Hit> nearest) {
   Hits chosen;
   Hits rest;
-  SplitByDirection(nearest, [&](const Hit& hit, bool other_way) {
-    (other_way ? chosen : rest).push_back(hit);
-    return chosen.size() < shape_.links;
-  });
+  for (const Hit& hit : nearest) {
+    (IsCovered(hit, chosen) ? rest : chosen).push_back(hit);
+    if (chosen.size() == shape_.links) break;
+  }
   for (const Hit& hit : rest) {
     if (chosen.size() == shape_.links) break;
     chosen.push_back(hit);
@@ -262,12 +259,15 @@ void VectorGraph::Insert(VectorNode* node, size_t effort) {
     return;
   }
   const int top_before = top();
-  std::vector<Hit> nearest = {Descend(vector, node->level())};
-  nodes_.push_back(node);
-  for (int level = std::min(node->level(), top_before); level >= 0; --level) {
-    nearest = SearchLevel(vector, level, nearest, effort, nullptr);
-    LinkNew(number, level, nearest);
+  const Hit start = Descend(vector, node->level());
+  std::vector<std::vector<Hit>> by_level(std::min(node->level(), top_before) + 1);
+  absl::Span<const Hit> from(&start, 1);
+  for (int level = static_cast<int>(by_level.size()) - 1; level >= 0; --level) {
+    from = by_level[level] = SearchLevel(vector, level, from, effort, nullptr);
   }
+  nodes_.push_back(node);
+  for (int level = 0; level < std::ssize(by_level); ++level)
+    LinkNew(number, level, by_level[level]);
   if (node->level() > top_before) entry_ = number;
 }
 

@@ -23,6 +23,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/random/bit_gen_ref.h"
 #include "absl/types/span.h"
+#include "node/data/memory_mover.h"
 #include "node/types/vector_node.h"
 
 namespace slotmesh::node {
@@ -69,6 +70,10 @@ class VectorGraph {
   // taken, if these break an invariant. REQUIRES: the graph is empty.
   bool Adopt(std::vector<VectorNode*>* nodes);
 
+  // Defragmentation: `copy` takes the place of the node with its number, which the caller frees.
+  void Replace(VectorNode* copy) { nodes_[copy->number] = copy; }
+  void RebuildIndex() { RebuildIfSmall(nodes_); }
+
   size_t MemoryUsage(size_t samples) const;
   void CheckInvariants() const;
 
@@ -87,8 +92,7 @@ class VectorGraph {
   void Unlink(uint32_t a, uint32_t b, int level);
   void LinkNew(uint32_t number, int level, absl::Span<const Hit> nearest);
   void LinkAnyhow(uint32_t number, int level, absl::Span<const Hit> nearest);
-  template <typename Visit>
-  void SplitByDirection(absl::Span<const Hit> nearest, Visit&& visit) const;
+  bool IsCovered(const Hit& hit, absl::Span<const Hit> nearer) const;
   bool MakeRoom(uint32_t number, int level, uint32_t for_whom, uint32_t links_left,
                 uint32_t links_max);
   void Reconnect(absl::Span<const uint32_t> bereft, int level);

@@ -15,6 +15,7 @@
 #include <string_view>
 
 #include "absl/types/span.h"
+#include "node/data/memory_mover.h"
 #include "node/data/prefetch.h"
 #include "node/types/set_member.h"
 #include "node/types/vector_distance.h"
@@ -92,6 +93,7 @@ class VectorNode {
     return attributes_ == nullptr ? std::string_view() : attributes_->text();
   }
   void set_attributes(std::string_view text);
+  void RelocateAttributes(MemoryMover& mover) { attributes_ = mover.Move(attributes_); }
 
   // Asks for what measuring the distance to it needs.
   void Prefetch(const VectorShape& shape) const {

@@ -13,10 +13,7 @@ namespace slotmesh::node {
 namespace {}  // namespace
 
 VectorSet::VectorSet(const VectorShape& shape, uint32_t reduced_from)
-    : Object(VectorSetType()),
-      graph_(shape),
-      names_(ByName{&graph_.shape()}),
-      reduced_from_(reduced_from) {}
+    : Object(VectorSetType()), graph_(shape), names_(ByName{shape}), reduced_from_(reduced_from) {}
 
 // --- Numbers in and out ---
 
@@ -170,6 +167,23 @@ VectorSet* VectorSet::Copy() const {
   }
   CHECK(copy->Adopt(&nodes));
   return copy.release();
+}
+
+bool VectorSet::RelocateSome(uint64_t* next, MemoryMover& mover) {
+  constexpr int kAtOnce = 8;
+  if (*next == 0) {
+    RebuildIfSmall(names_);
+    graph_.RebuildIndex();
+  }
+  for (int i = 0; i < kAtOnce && *next < size(); ++i, ++*next) {
+    VectorNode& node = graph_.at(static_cast<uint32_t>(*next));
+    node.RelocateAttributes(mover);
+    mover.Move(&node, [&](VectorNode& copy) {
+      names_.insert(names_.erase(names_.find(&node)), &copy);
+      graph_.Replace(&copy);
+    });
+  }
+  return *next >= size();
 }
 
 size_t VectorSet::MemoryUsage(size_t samples) const {

@@ -83,6 +83,8 @@ class VectorSet : public Object {
   }
 
   VectorSet* Copy() const;
+  // Defragmentation: moves some elements from the number `*next` on. Returns true after the last.
+  bool RelocateSome(uint64_t* next, MemoryMover& mover);
   size_t MemoryUsage(size_t samples) const;
   void CheckInvariants() const;
 
@@ -92,11 +94,11 @@ class VectorSet : public Object {
   struct ByName {
     using is_transparent = void;
     bool operator()(const VectorNode* a, const VectorNode* b) const {
-      return a->name(*shape) < b->name(*shape);
+      return a->name(shape) < b->name(shape);
     }
-    bool operator()(const VectorNode* a, std::string_view b) const { return a->name(*shape) < b; }
-    bool operator()(std::string_view a, const VectorNode* b) const { return a < b->name(*shape); }
-    const VectorShape* shape;
+    bool operator()(const VectorNode* a, std::string_view b) const { return a->name(shape) < b; }
+    bool operator()(std::string_view a, const VectorNode* b) const { return a < b->name(shape); }
+    VectorShape shape;
   };
 
   std::vector<float> Reduce(absl::Span<const float> vector) const;

@@ -117,6 +117,12 @@ class Type final : public ValueType {
   Object* Copy(const Object& object) const override {
     return static_cast<const VectorSet&>(object).Copy();
   }
+  Object* Relocate(Object* object, MemoryMover& mover, RelocationPlace* place,
+                   const KeyPlace&) const override {
+    auto* moved = mover.Move(static_cast<VectorSet*>(object));
+    place->done = moved->RelocateSome(&place->next, mover);
+    return moved;
+  }
   RdbType RdbTypeOf(const Object&) const override { return RdbType::kModule2; }
   void Serialise(const Object& object, RdbWriter& writer) const override {
     SerialPlace place;

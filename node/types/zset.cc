@@ -277,6 +277,7 @@ Zset* Zset::Copy() const {
   if (is_small()) return new Zset(Listpack(small().raw()));
   auto* copy = new Zset(Listpack());
   copy->form_ = std::make_unique<ScoreSet>(big().hash_seed());
+  copy->Reserve(size());
   Visit(All(), /*reverse=*/false, [&](std::string_view member, double score) {
     copy->big().Insert(copy->big().KeyOf(member), score);
   });

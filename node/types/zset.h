@@ -133,9 +133,16 @@ class Zset final : public Object {
   // Bytes allocated. O(1).
   size_t MemoryUsage() const;
   Zset* Copy() const;
-  // What the object owns, as ScoreSet::RelocateSome.
-  bool RelocateSome(uint64_t* next, MemoryMover& mover) {
-    if (!is_small()) return big().RelocateSome(next, mover);
+  // See HashTable::Reserve.
+  void Reserve(uint64_t members) {
+    if (!is_small()) big().Reserve(members);
+  }
+  // Moves the next parts of what the object owns. Returns true after the last.
+  bool RelocateSome(RelocationPlace* place, MemoryMover& mover) {
+    if (Big* const owner = std::get_if<Big>(&form_)) {
+      owner->reset(owner->release()->Relocate(mover));
+      return big().RelocateSome(&place->next, &place->further, mover);
+    }
     small().Relocate(mover);
     return true;
   }

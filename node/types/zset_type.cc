@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "absl/container/flat_hash_set.h"
 #include "node/codec/rdb_writer.h"
+#include "node/data/listpack_repeats.h"
 #include "node/data/ziplist_reader.h"
 #include "node/resp/numbers.h"
 #include "node/types/zset.h"
@@ -41,7 +41,7 @@ class ZsetValueType final : public ValueType {
   Object* Relocate(Object* object, MemoryMover& mover, RelocationPlace* place,
                    const KeyPlace&) const override {
     Zset* zset = mover.Move(&Zset::Of(*object));
-    place->done = zset->RelocateSome(&place->next, mover);
+    place->done = zset->RelocateSome(place, mover);
     return zset;
   }
   void Digest(const Object& object, DigestSink& sink) const override;
@@ -141,6 +141,7 @@ class ScoresLoader final : public ValueLoader {
     if (!part.Length(&left_)) return false;
     if (left_ == 0) return part.FailEmpty(kEmptyZset);
     zset_ = std::make_unique<Zset>(settings_, left_, 0);
+    zset_->Reserve(left_);
     return true;
   }
 
@@ -162,28 +163,30 @@ class ScoresLoader final : public ValueLoader {
 };
 
 // Whether the pairs of a valid listpack are a sorted set.
-bool IsSortedSet(const ListpackView& pairs) {
+bool IsSortedSet(const ListpackView& pairs, uint64_t hash_seed) {
   if (pairs.count() % 2 != 0) return false;
-  absl::flat_hash_set<std::string> names(pairs.count() / 2);
-  std::string previous;
+  const auto is_before = [](ListpackPos a, ListpackPos b) {
+    ListpackText a_scratch;
+    ListpackText b_scratch;
+    return ListpackView::Get(a).Text(a_scratch) < ListpackView::Get(b).Text(b_scratch);
+  };
+  ListpackPos previous = nullptr;
   double previous_score = 0;
   for (ListpackPos at = pairs.First(); at != nullptr; at = pairs.Next(at)) {
-    std::string name = ListpackView::Get(at).ToString();
-    at = pairs.Next(at);
+    const ListpackPos name = std::exchange(at, pairs.Next(at));
     const ListpackValue number = ListpackView::Get(at);
     const std::optional<double> score = number.is_integer()
                                             ? static_cast<double>(number.integer)
                                             : ParseDouble({number.text, number.length});
     if (!score) return false;
-    if (!names.empty() &&
-        (*score < previous_score || (*score == previous_score && name <= previous))) {
+    if (previous != nullptr &&
+        (*score < previous_score || (*score == previous_score && !is_before(previous, name)))) {
       return false;
     }
-    if (!names.insert(name).second) return false;
-    previous = std::move(name);
+    previous = name;
     previous_score = *score;
   }
-  return true;
+  return !HasRepeatedText(pairs, /*stride=*/2, hash_seed);
 }
 
 std::unique_ptr<Zset> FromListpack(Listpack pairs, RdbReader& reader,
@@ -192,7 +195,7 @@ std::unique_ptr<Zset> FromListpack(Listpack pairs, RdbReader& reader,
     reader.FailEmpty(kEmptyZset);
     return nullptr;
   }
-  if (!IsSortedSet(pairs)) {
+  if (!IsSortedSet(pairs, settings.hash_seed)) {
     reader.Fail("a listpack that is no sorted set");
     return nullptr;
   }

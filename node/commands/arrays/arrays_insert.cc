@@ -79,10 +79,11 @@ void ArLastItems(CommandContext& ctx, Args args) {
   if (!FindObject(ctx, ctx.Key(1), &array)) return;
   if (array == nullptr) return ctx.reply().EmptyArray();
   const uint64_t items = std::min(static_cast<uint64_t>(*count), array->count());
+  const uint64_t length = array->length();
   ctx.reply().Array(items);
   for (uint64_t i = 0; i < items; ++i) {
     const uint64_t back = newest_first ? i : items - 1 - i;
-    ReplyElement(ctx.reply(), array, array->IndexInserted(back));
+    ReplyElement(ctx.reply(), array, array->IndexInserted(back, length));
   }
 }
 

@@ -103,8 +103,8 @@ std::string Findings(const MemoryReport& report, size_t clients) {
   const uint64_t unused = Above(report.resident, report.used());
   if (Ratio(report.resident, report.used()) > kHighFragmentation && unused > kFragmentationBytes) {
     text += absl::StrFormat(
-        " * High fragmentation: %.2f bytes are resident for each byte in use (%s more). With "
-        "activedefrag the node moves its data closer together.\n",
+        " * High fragmentation: %.2f bytes are resident for each byte in use (%s more). Unless "
+        "activedefrag is no, the node moves its data closer together.\n",
         Ratio(report.resident, report.used()), HumanBytes(unused));
   }
   if (clients > 0 && report.clients / clients > kBigClient) {
