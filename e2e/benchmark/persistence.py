@@ -74,11 +74,15 @@ def _save(server):
         begin = time.monotonic()
         connection.call("SAVE")
         save = time.monotonic() - begin
+    return save, background_save_seconds(server)
+
+
+def background_save_seconds(server: measure.Server) -> float:
+    with Connection(server.port, timeout=600) as connection:
         begin = time.monotonic()
         connection.call("BGSAVE")
-    while not _saved(server):
-        time.sleep(_POLL_SECONDS)
-    return save, time.monotonic() - begin
+    measure.poll_until(lambda: _saved(server), "the save has ended")
+    return time.monotonic() - begin
 
 
 def _peak_while_saving(server, keys, noise):
@@ -134,7 +138,7 @@ def _latency(server, keys, noise):
     return [percentiles(times)[99.9] / 1000 for times in (without, during)]
 
 
-def _load(server):
+def load_seconds(server):
     """Seconds that loading the file took, by the server's log; it is started anew."""
     server.restart()
     deadline = time.monotonic() + 600
@@ -180,7 +184,7 @@ def run(options, servers):
         without, during = _latency(server, options.keys, noise)
         note("p99.9 of GET and SET at half load, ms", server, without)
         note("the same while saving", server, during)
-        note("seconds to load", server, min(_load(server), _load(server)))
+        note("seconds to load", server, min(load_seconds(server), load_seconds(server)))
         note("bytes of the file, millions", server, server.file_bytes("dump.rdb") / 1e6)
         server.stop()
     return results
