@@ -207,7 +207,6 @@ class AuditTest(EventsCase):
             plain.call("CONFIG", "SET", "timeout", 77, "masterauth", "hunter2")
             plain.pipeline([("MULTI",), ("ACL", "SETUSER", "bob", ">hunter2"),
                             ("CLUSTER", "BUMPEPOCH"), ("EXEC",)])
-            plain.pipeline([("ACL", "DELUSER", name) for name in ("ghost", "bob")])
             plain.call("FUNCTION", "LOAD", library)
             plain.call("EVAL", "return redis.call('FLUSHDB')", 0)
             for refused in ("CONFIG SET timeout x", "FUNCTION DELETE none", "CLUSTER ADDSLOTS 1"):
@@ -223,7 +222,7 @@ class AuditTest(EventsCase):
         self.await_event("restart", first.address, "SHUTDOWN")
         events = [one for one in self.events() if one["user"] == "ann" and not one["outage"]]
         self.assertCountEqual([one["text"].split(" on ")[0] for one in events], [
-            "CONFIG SET timeout 77 masterauth (redacted)", "ACL SETUSER bob ...", "ACL DELUSER bob",
+            "CONFIG SET timeout 77 masterauth (redacted)", "ACL SETUSER bob ...",
             "CLUSTER BUMPEPOCH", "FUNCTION LOAD lib", "FLUSHDB of database 0",
             "CONFIG SET timeout 88 through the single port", "FLUSHALL through the single port",
             "FLUSHDB of database 0 through the single port", "the user 'eve' was set", "SHUTDOWN",

@@ -25,13 +25,6 @@ const Client* FindSender(const Engine& engine, const Client& client) {
   return sender->is_primary || sender->single.flushes_selected ? nullptr : sender;
 }
 
-// True if ACL DELUSER has certainly found none of its users. The count of a single port is only
-// that of this node.
-bool HasDeletedNobody(const Client& client, const Command& command) {
-  return command.full_name() == "acl|deluser" && !client.single_port &&
-         !client.output.overflowed() && client.output.contiguous().ends_with(":0\r\n");
-}
-
 }  // namespace
 
 void ClientAudit::OnCommand(Client& client, const Command& command, Args args) {
@@ -46,7 +39,7 @@ void ClientAudit::OnCommand(Client& client, const Command& command, Args args) {
     return;
   std::optional<AuditedRequest> request =
       DescribeAuditedCommand(command.full_name(), args, client.ShownDatabase());
-  if (!request.has_value() || HasDeletedNobody(client, command)) return;
+  if (!request.has_value()) return;
   request->actor = ActorOfClient(*sender);
   if (sender->single_port) request->text += " through the single port";
   // A command for every node has taken effect here, whatever the others answer.
