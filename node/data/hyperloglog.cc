@@ -1,6 +1,7 @@
 #include "node/data/hyperloglog.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
 #include <cstring>
@@ -399,6 +400,25 @@ void StoreDenseHll(const PackedHllRegisters& registers, char* bytes) {
   bytes[kFormAt] = kDense;
   DropHllCount(bytes);
   std::memcpy(Registers(bytes), registers.data(), registers.size());
+}
+
+bool SparseHllHasAll(std::string_view bytes, absl::Span<const std::string_view> elements) {
+  std::array<HllRegister, 16> registers;
+  while (!elements.empty()) {
+    const absl::Span<HllRegister> some = absl::MakeSpan(registers).subspan(0, elements.size());
+    std::ranges::transform(elements.first(some.size()), some.begin(), HllRegisterOf);
+    elements.remove_prefix(some.size());
+    std::ranges::sort(some, {}, &HllRegister::index);
+    RunStart next;
+    Run run;
+    for (const HllRegister& wanted : some) {
+      for (; next.first <= wanted.index; next = {next.at + run.size, next.first + run.length}) {
+        if (!ReadRun(bytes, next.at, &run)) return false;
+      }
+      if (run.value < wanted.value) return false;
+    }
+  }
+  return true;
 }
 
 std::optional<std::string> DescribeSparseHll(std::string_view bytes) {

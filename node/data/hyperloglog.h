@@ -26,6 +26,8 @@
 #include <string>
 #include <string_view>
 
+#include "absl/types/span.h"
+
 namespace slotmesh::node {
 
 inline constexpr int kHllRegisters = 16384;
@@ -55,6 +57,9 @@ enum class HllChange : uint8_t { kNone = 0, kRaised = 1, kCorrupt = 2 };
 // Raises one register to at least `value`. A sparse one becomes dense when it would be longer than
 // `sparse_max` bytes or the value is above 32. The cached count goes out of date with the change.
 HllChange RaiseHll(std::string* bytes, HllRegister to, size_t sparse_max);
+// Returns true if RaiseHll() would return kNone for each of the elements. It needs one pass for
+// many of them. REQUIRES: the HyperLogLog is sparse.
+bool SparseHllHasAll(std::string_view bytes, absl::Span<const std::string_view> elements);
 // The same of a dense one, in place. True if it was lower.
 bool RaiseDenseHll(char* bytes, HllRegister to);
 // What a register of a dense one is.

@@ -179,5 +179,18 @@ TEST(HyperLogLog, CountIsCachedUntilAChange) {
   EXPECT_FALSE(CachedHllCount(bytes).has_value());
 }
 
+TEST(SparseHllHasAll, AgreesWithRaisingEachRegister) {
+  std::vector<std::string> added;
+  std::string bytes = EmptyHll();
+  for (int i = 0; i < 600; ++i) {
+    added.insert(added.begin() + i * 7 % (i + 1), std::to_string(i % 3 == 0 ? i / 2 : i));
+    const std::vector<std::string_view> elements(added.begin(), added.end());
+    const bool has_all = SparseHllHasAll(bytes, elements);
+    const HllChange change = RaiseHll(&bytes, HllRegisterOf(added[i * 7 % (i + 1)]), SIZE_MAX);
+    ASSERT_EQ(has_all, change == HllChange::kNone) << i;
+    ASSERT_TRUE(SparseHllHasAll(bytes, elements)) << i;
+  }
+}
+
 }  // namespace
 }  // namespace slotmesh::node

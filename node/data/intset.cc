@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <cstring>
 
+#include "node/data/reallocate.h"
 #include "node/data/size_class.h"
 #include "slots/base/check.h"
 
@@ -102,7 +103,7 @@ void Intset::Reserve(uint32_t width, uint32_t size) {
   const size_t had = bytes_ == nullptr ? 0 : RoundToSizeClass(raw().size());
   const size_t wanted = RoundToSizeClass(BytesFor(width, size));
   if (had == wanted) return;
-  bytes_ = static_cast<char*>(std::realloc(bytes_, wanted));
+  bytes_ = static_cast<char*>(Reallocate(bytes_, had, wanted));
   CHECK(bytes_ != nullptr);
 }
 

@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <new>
 
+#include "node/data/reallocate.h"
 #include "node/data/size_class.h"
 #include "node/resp/numbers.h"
 #include "slots/base/check.h"
@@ -368,7 +369,7 @@ uint8_t* Listpack::Resize(size_t offset, size_t old_bytes, size_t new_bytes) {
     std::memmove(bytes + offset + new_bytes, bytes + offset + old_bytes, behind);
   }
   if (moves) {
-    bytes = static_cast<uint8_t*>(std::realloc(bytes, capacity));
+    bytes = static_cast<uint8_t*>(Reallocate(bytes, old_total, capacity));
     if (bytes == nullptr) throw std::bad_alloc();
     bytes_ = bytes;
   }

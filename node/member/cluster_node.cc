@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "admin/diagnosis/check.h"
-#include "admin/monitoring/health_text.h"
 #include "node/cluster/all_nodes/frames.h"
 #include "node/codec/crc64.h"
 #include "node/member/bus_access.h"
@@ -168,7 +167,7 @@ void ClusterNode::StartShard() {
   family_.handover = &migrations_->handover();
   family_.health_fields = [this] {
     const Keyspace& keyspace = env_.engine.keyspace;
-    return StrCat(admin::RenderInfoFields(Findings()),
+    return StrCat(observer_->InfoFields(),
                   "cluster_my_whole_database_keys:", keyspace.size() - keyspace.ordinary_size(),
                   "\r\n");
   };

@@ -4,6 +4,7 @@
 
 #include "admin/diagnosis/check.h"
 #include "admin/diagnosis/finding_starts.h"
+#include "admin/monitoring/health_text.h"
 #include "admin/view/cluster_control.h"
 #include "gossip/bus/frame.h"
 #include "node/member/balancer_thread.h"
@@ -156,6 +157,17 @@ void ClusterObserver::AddMoves(admin::ClusterView* view) const {
     }
   }
   for (const ledger::OpenedSlot& open : decided.opened) view->open_slots.Add(open.slot);
+}
+
+const std::string& ClusterObserver::InfoFields() {
+  const ClusterState& state = sources_.state;
+  const int64_t now_ms = sources_.engine.now_ms;
+  if (last_info_.now_ms != now_ms || last_info_.picture.lock() != state.shared_picture() ||
+      last_info_.ok != state.ok()) {
+    last_info_ = {now_ms, state.shared_picture(), state.ok(),
+                  admin::RenderInfoFields(admin::Check(BuildView()))};
+  }
+  return last_info_.fields;
 }
 
 admin::ClusterView ClusterObserver::BuildView() const {

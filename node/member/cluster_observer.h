@@ -33,6 +33,9 @@ class ClusterObserver {
   // This node's report, encoded for gossip.
   std::string OwnReport() const;
   admin::ClusterView BuildView() const;
+  // The findings as fields of CLUSTER INFO. Many clients send that command when they connect, so
+  // the calls of one millisecond and picture share a diagnosis.
+  const std::string& InfoFields();
 
   // See ClusterControl::ScaleDown.
   void ReportScaleDown(uint32_t ordinal_limit);
@@ -72,6 +75,12 @@ class ClusterObserver {
   const OutageFinder* outages_ = nullptr;
   std::optional<admin::FindingStarts> finding_starts_;
   absl::Duration diagnose_at_;  // Of Uptime().
+  struct {
+    int64_t now_ms = 0;
+    std::weak_ptr<const ClusterPicture> picture;
+    bool ok = false;
+    std::string fields;
+  } last_info_;
 };
 
 }  // namespace slotmesh::node

@@ -73,7 +73,9 @@ void OutputBuffer::NewChunk(size_t min) {
   SealTail();
   if (overflowed_ || (limit_ != 0 && Limited(memory_ + min) > limit_)) Overflow();
   const bool after_attached = parts_.size() > first_ && parts_.back().attached;
-  const size_t capacity = std::max(min, after_attached ? kSmallChunkSize : next_chunk_);
+  // jemalloc caches only 20 blocks of each such size, and takes locks for further ones.
+  const size_t usual = memory_ >= 8 * kChunkSize ? 2 * kChunkSize : next_chunk_;
+  const size_t capacity = std::max(min, after_attached ? kSmallChunkSize : usual);
   Part& part = parts_.emplace_back();
   part.chunk = OwnedBytes::Allocate(capacity);
   part.memory = capacity;

@@ -278,12 +278,12 @@ absl::Status Tls::Apply(const Config& config) {
   if (status.ok() && config.tls_http) status = MakeContext(config, server, &accepts_http);
   if (!status.ok()) return status;
   SetSessions(accepts.get(), config);
-  BuildChainOnce(accepts.get());
   SSL_CTX_set_verify(accepts.get(), VerificationOf(config.tls_auth_clients), nullptr);
   SSL_CTX_set_verify(connects.get(), SSL_VERIFY_PEER, nullptr);
   certificates_ = {.server = Describe(SSL_CTX_get0_certificate(accepts.get())),
                    .client = Describe(own ? SSL_CTX_get0_certificate(connects.get()) : nullptr),
                    .authority = FirstAuthorityToExpire(accepts.get())};
+  BuildChainOnce(accepts.get());
   accepts_ = std::move(accepts);
   connects_ = std::move(connects);
   const std::lock_guard<std::mutex> lock(http_mutex_);

@@ -36,6 +36,7 @@ bool AddToDense(CommandContext& ctx, EntryRef& ref, const HashedKey& key, std::s
 // The same for a sparse one (which may become dense) or an absent one. Nothing if it is corrupt.
 std::optional<bool> AddToSparse(CommandContext& ctx, EntryRef& ref, const HashedKey& key,
                                 std::string_view bytes, Args elements) {
+  if (ref && elements.size() > 1 && SparseHllHasAll(bytes, elements)) return false;
   bool changed = !ref;
   std::string changed_bytes = ref ? std::string(bytes) : EmptyHll();
   const size_t sparse_max = ctx.engine().config.hll_sparse_max_bytes;
