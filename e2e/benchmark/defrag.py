@@ -33,14 +33,20 @@ def _get_p999_ms(node: Node) -> float:
     return float(percentiles(times)[99.9])
 
 
+def _cpu_percent(node: Node) -> float:
+    before = cpu_seconds(node)
+    time.sleep(_SAMPLE_SECONDS)
+    return (cpu_seconds(node) - before) / _SAMPLE_SECONDS * 100
+
+
 def _measure(node: Node, kind: str, size: float) -> dict[str, float]:
     count = holes.fill(node, kind, round(_BYTES * size))
-    figures = {"p99.9 of GET before the deletes, ms": _get_p999_ms(node)}
+    figures = {"p99.9 of GET before the deletes, ms": _get_p999_ms(node),
+               "% of a core before them": _cpu_percent(node)}
     holes.delete_three_of_four(node, count)
-    begin, cpu = time.monotonic(), cpu_seconds(node)
+    begin = time.monotonic()
     figures["resident to used, at once"] = holes.resident_to_used(node)
-    time.sleep(_SAMPLE_SECONDS)
-    figures["% of a core after them"] = (cpu_seconds(node) - cpu) / _SAMPLE_SECONDS * 100
+    figures["% of a core after them"] = _cpu_percent(node)
     figures["p99.9 of GET after them, ms"] = _get_p999_ms(node)
     while holes.resident_to_used(node) > _RATIO_GOAL and time.monotonic() < begin + _SECONDS_MAX:
         time.sleep(0.5)

@@ -36,12 +36,12 @@ _Loaded = list[tuple[Node, int]]
 
 
 def core_pairs(cores: list[int]) -> list[tuple[int, int]]:
-    """A server's core and its generator's. An odd core is left to the system, unless it is alone."""
+    """A server's core and its generator's. An odd core stays free, unless it is alone."""
     return list(zip(cores[::2], cores[1::2], strict=False)) or [(cores[0], cores[0])]
 
 
 def _generate(loaded: _Loaded, command: str, depth: int, requests: int) -> tuple[float, float]:
-    """Sends each node so many requests. Returns the CPU and wall time a request, in microseconds."""
+    """Sends each node so many requests. Returns the CPU and wall microseconds a request."""
     nodes = [node for node, _ in loaded]
     words = ["-q", "-t", command, "-P", depth, "-c", _CLIENTS, "-r", _KEYS_PER_SERVER]
     generators = [[*pinned(core), "redis-benchmark", "-p", node.port, "-n", requests, *words]

@@ -127,7 +127,8 @@ _SETUPS = (
     _Setup({"CPU of SET with appendfsync always": _cpu_us("-t set", 40_000)},
            {"appendonly": "yes", "appendfsync": "always", "auto-aof-rewrite-percentage": "0"}),
     _Setup({"p50 of a synced SET, or SET and then WAIT": _synced_set_us(pipelined=False),
-            "p50 of a synced SET, or both in a pipeline": _synced_set_us(pipelined=True)}, replicas=1),
+            "p50 of a synced SET, or both in a pipeline": _synced_set_us(pipelined=True)},
+           replicas=1),
 )
 
 

@@ -26,7 +26,7 @@ int RegisterDefragCallbacks(RedisModuleCtx* ctx, RedisModuleDefragFunc start,
 
 // Null: it stays where it is.
 void* DefragAlloc(RedisModuleDefragCtx* ctx, void* memory) noexcept {
-  void* const moved = ctx->mover.Move(static_cast<char*>(memory));
+  void* const moved = ctx->mover.Move(memory);
   return moved == memory ? nullptr : moved;
 }
 // Others may hold the string, too: it stays.

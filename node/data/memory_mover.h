@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
+#include <span>
 
 namespace slotmesh::node {
 
@@ -24,11 +25,14 @@ class MemoryMover {
     return copy;
   }
   virtual void Free(void* memory) = 0;
+  // A hint that these allocations come next, so that their cache misses overlap.
+  virtual void Prefetch(std::span<const void*> /*allocations*/) {}
+  static constexpr size_t kPrefetchedMax = 64;  // In one call.
 
   // Both at once, for what only the caller points to: where it is now. Null stays null.
   template <typename T>
   T* Move(T* memory) {
-    return Move(memory, [](T& /*copy*/) {});
+    return reinterpret_cast<T*>(Move(reinterpret_cast<char*>(memory), [](char&) {}));
   }
   // If the object moves, `repair` gets the copy while the original is still readable.
   template <typename T, typename Repair>

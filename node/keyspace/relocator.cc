@@ -1,8 +1,30 @@
 #include "node/keyspace/relocator.h"
 
 #include <algorithm>
+#include <array>
+
+#include "node/data/prefetch.h"
 
 namespace slotmesh::node {
+namespace {
+
+constexpr uint32_t kPrefetchedBuckets = 12;
+
+void PrefetchEntries(SlotTable& table, uint32_t first, MemoryMover& mover) {
+  std::array<const void*, MemoryMover::kPrefetchedMax> entries;
+  size_t count = 0;
+  const uint32_t end = std::min(first + kPrefetchedBuckets, table.bucket_count());
+  // A bucket's index is one of the hashes that it holds.
+  for (uint32_t bucket = first; bucket < end; ++bucket) Prefetch(table.HeadOf(bucket));
+  for (uint32_t bucket = first; bucket < end; ++bucket) {
+    table.VisitBucket(bucket, [&](EntryTable::Position at) {
+      if (count < entries.size()) entries[count++] = EntryTable::At(at);
+    });
+  }
+  mover.Prefetch({entries.data(), count});
+}
+
+}  // namespace
 
 bool Relocator::Step(MemoryMover& mover, absl::FunctionRef<bool()> out_of_time) {
   if (keyspace_.walking()) return false;
@@ -36,8 +58,7 @@ SlotTable* Relocator::NextTable() {
 }
 
 void Relocator::StepBucket(SlotTable& table, MemoryMover& mover) {
-  constexpr uint32_t kAhead = 2;
-  table.PrefetchElementsAt(bucket_ + kAhead);
+  if (bucket_ % kPrefetchedBuckets == 0) PrefetchEntries(table, bucket_, mover);
   table.RelocateChain(bucket_, mover);
   table.VisitBucket(bucket_, [&](EntryTable::Position at) {
     const uint64_t moved_before = mover.moved();

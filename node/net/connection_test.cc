@@ -47,6 +47,22 @@ TEST_F(ConnectionTest, DataBehindALengthThatDoesNotFitRunsNot) {
   EXPECT_EQ(Ask(*user, "GET x\r\n"), "$-1\r\n");
 }
 
+TEST_F(ConnectionTest, AWriteThatArrivesDuringATurnSharesItsSync) {
+  engine_.settings().OnChange({"appendonly"}, [](const Config&) { return absl::OkStatus(); });
+  ASSERT_TRUE(engine_.settings().Set({"appendonly", "yes", "appendfsync", "always"}).ok());
+  const auto first = Connect();
+  const auto late = Connect();
+  server_.hooks().on_protocol_error = [&](auto&&...) { late->Send("SET b 1\r\n"); };
+  std::vector<uint64_t> synced_changes;
+  server_.set_before_replies([&] {
+    synced_changes.push_back(engine_.engine().stats.keyspace_changes);
+    return true;
+  });
+  Ask(*first, "SET a 1\r\n*x\r\n");
+  EXPECT_EQ(synced_changes.at(0), 2U);
+  EXPECT_EQ(late->Receive(), "+OK\r\n");
+}
+
 TEST_F(ConnectionTest, AnIdleConnectionTakesLittleMemory) {
   constexpr uint64_t kPeers = 300;
   constexpr uint64_t kBytesEach = 2300;

@@ -113,6 +113,17 @@ TEST(ServerTest, ReplicasMayGetTheirPacketsLater) {
   EXPECT_NE(sockets.Option(IPPROTO_TCP, TCP_NODELAY), 0);
 }
 
+TEST(ServerTest, ANewClientGetsTheKeepAliveOfTheMoment) {
+  for (const int seconds : {300, 60, 0}) {
+    Sockets sockets("tcp-keepalive 300\n");
+    ASSERT_EQ(ErrorOf(sockets.server().listeners().Open()), "");
+    ASSERT_TRUE(sockets.engine().settings().Set({"tcp-keepalive", StrCat(seconds)}).ok());
+    sockets.Connect();
+    EXPECT_EQ(sockets.Option(SOL_SOCKET, SO_KEEPALIVE) * sockets.Option(IPPROTO_TCP, TCP_KEEPIDLE),
+              seconds);
+  }
+}
+
 TEST(ServerTest, FewNewClientsComeInAtATime) {
   Sockets sockets("max-new-connections-per-cycle 2\n");
   ASSERT_EQ(ErrorOf(sockets.server().listeners().Open()), "");

@@ -5,6 +5,7 @@
 #include <cstring>
 #include <iterator>
 
+#include "node/data/prefetch.h"
 #include "node/stats/memory.h"
 
 // Of jemalloc, where the binary is linked with it.
@@ -33,6 +34,10 @@ struct Utilization {
   size_t all_places;
 };
 
+void PrefetchStart(const void* memory) {
+  for (const int offset : {0, 64, 128}) Prefetch(static_cast<const char*>(memory) + offset);
+}
+
 bool StandsBadly(const void* memory, const Utilization& use) {
   const auto at = reinterpret_cast<uintptr_t>(memory);
   const auto current = reinterpret_cast<uintptr_t>(use.current_slab);
@@ -54,10 +59,21 @@ AllocatorMover::Uncached::~Uncached() { AllocatorNumber(kCacheEnabled, was_enabl
 AllocatorMover::AllocatorMover() {
   size_t length = std::size(query_);
   if (mallctlnametomib == nullptr ||
-      mallctlnametomib("experimental.utilization.query", query_, &length) != 0) {
+      mallctlnametomib("experimental.utilization.query", query_, &length) != 0 ||
+      mallctlnametomib("experimental.utilization.batch_query", batch_query_, &length) != 0) {
     return;
   }
   query_length_ = length;
+}
+
+// The batch query takes no lock, and loads the allocator's records of these slabs into the cache.
+void AllocatorMover::Prefetch(std::span<const void*> allocations) {
+  if (!able() || allocations.empty()) return;
+  for (const void* memory : allocations) PrefetchStart(memory);
+  size_t unused[kPrefetchedMax][3];
+  size_t size = allocations.size() * sizeof(unused[0]);
+  mallctlbymib(batch_query_, query_length_, unused, &size, allocations.data(),
+               allocations.size_bytes());
 }
 
 void* AllocatorMover::Copy(const void* memory) {
@@ -69,8 +85,10 @@ void* AllocatorMover::Copy(const void* memory) {
   }
   const size_t bytes = sallocx(memory, 0);
   void* copy = mallocx(bytes, kWithoutCache);
-  if (copy != nullptr) std::memcpy(copy, memory, bytes);
-  return copy;
+  if (copy == nullptr) return nullptr;
+  PrefetchStart(static_cast<const char*>(copy) +
+                2 * bytes);  // A slab fills in the order of addresses.
+  return std::memcpy(copy, memory, bytes);
 }
 
 void AllocatorMover::Free(void* memory) { dallocx(memory, kWithoutCache); }

@@ -34,13 +34,15 @@ class AllocatorMover : public MemoryMover {
   // False: the allocator does not tell (sanitizers have their own). Nothing is moved then.
   bool able() const { return query_length_ != 0; }
   void Free(void* memory) override;
+  void Prefetch(std::span<const void*> allocations) override;
 
  private:
   void* Copy(const void* memory) override;
 
-  // The allocator's name of the question, looked up once.
+  // The allocator's names of the queries, looked up once.
   size_t query_[3] = {};
   size_t query_length_ = 0;
+  size_t batch_query_[3] = {};
 };
 
 }  // namespace slotmesh::node
