@@ -143,6 +143,7 @@ inline RedisModuleKey* KeyPool::Take(RedisModuleCtx& ctx, RedisModuleString* nam
 }
 
 inline void KeyPool::GiveBack(RedisModuleKey* key) {
+  if (std::exchange(key->lends_string, false)) --lending_;
   if (key->retains_name) key->name->Release();
   if (free_.size() >= kKeptMax) {
     delete key;

@@ -98,6 +98,7 @@ struct RedisModuleKey {
   int mode = 0;
   int database = 0;
   bool wakes_readers = false;  // A stream got entries.
+  bool lends_string = false;   // See KeyPool::LendString.
   slotmesh::modules::ZsetPlace zset;
   std::unique_ptr<slotmesh::modules::StreamWalk> stream;
   std::unique_ptr<slotmesh::modules::ListWindow> list;
@@ -129,8 +130,15 @@ class KeyPool {
                        int mode, const node::Entry* entry);
   void GiveBack(RedisModuleKey* key);
 
+  // Notes that the module has a pointer into the key's string until it closes the handle.
+  void LendString(RedisModuleKey& key) {
+    lending_ += std::exchange(key.lends_string, true) ? 0 : 1;
+  }
+  bool lends_strings() const { return lending_ > 0; }
+
  private:
   std::vector<RedisModuleKey*> free_;
+  size_t lending_ = 0;
 };
 
 // Finds the key as OpenKey does. Null for an absent key that is opened for reading.

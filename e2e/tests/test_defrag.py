@@ -66,6 +66,16 @@ class DefragTest(E2eTest):
         node.call("BGSAVE", "CANCEL")
         self.await_round(node)
 
+    def test_it_waits_while_a_module_points_into_a_string(self):
+        node = self.start(loadmodule=module("borrower"))
+        count = holes.fill(node, "strings", BYTES)
+        node.call("SET", "lent", "y" * 105)
+        node.call("borrower.open", "lent")
+        holes.delete_three_of_four(node, count)
+        self.assert_nothing_moves(node)
+        self.assertEqual(node.call("borrower.close"), b"y" * 105)
+        self.await_round(node)
+
     def test_modules_take_part_only_with_yes(self):
         node = self.start(loadmodule=module("redis8"))
         self.assertEqual(node.call("r8.defrag"), 0)

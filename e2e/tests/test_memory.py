@@ -175,6 +175,7 @@ class MemoryTest(E2eTest):
     @not_sanitized("defragmentation needs jemalloc")
     def test_holes_between_keys_are_closed(self):
         self.start()
+        self.config("activedefrag", "no")
         chance = random.Random(1)
         with self.node.connect(timeout=60) as connection:
             for start in range(0, KEYS, BATCH):

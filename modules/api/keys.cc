@@ -188,6 +188,7 @@ char* StringDMA(RedisModuleKey* key, size_t* size, int mode) noexcept {
     return key->number.bytes;
   }
   if (!entry->is_string()) return nullptr;
+  key->ctx->modules.keys().LendString(*key);
   if ((mode & REDISMODULE_WRITE) != 0 && key->writable()) {
     EntryRef ref = key->Write();
     char* bytes = key->db().MutableString(ref);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "admin/monitoring/health_text.h"
+#include "modules/key.h"
 #include "node/app/certificate_login.h"
 #include "node/app/config_check.h"
 #include "node/app/connection_log.h"
@@ -341,6 +342,13 @@ std::string_view Node::Parts::Condition() const {
   return "Ready to accept connections";
 }
 
+// A forked child would keep a copy of each page that changes. A module that holds a pointer into a
+// string works on Redis only without `activedefrag yes`.
+bool Node::Parts::ValuesMustStay() {
+  return engine.loading.active || snapshots.running() > 0 || modules.has_child() ||
+         (config().activedefrag == ActiveDefrag::kAuto && modules.keys().lends_strings());
+}
+
 void Node::Parts::HandleSignals() {
   signals.Watch(
       {.on_signal = [this](int signal) { executor.Post([this, signal] { Stop(signal); }); },
@@ -454,7 +462,7 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   parts->cron.OnTick([parts = parts.get()] { parts->migrator.Tick(); });
   parts->cron.OnTick([parts = parts.get()] {
     parts->defragmentation.Tick();
-    parts->huge_pages.OnMemoryUse(parts->engine.used_memory_bytes);
+    parts->huge_pages.OnMemoryUse(parts->gauge.last_reading().active_bytes);
   });
   status = parts->settings.Begin();
   if (!status.ok()) return status;

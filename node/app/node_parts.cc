@@ -195,12 +195,8 @@ Node::Parts::Parts(const Environment& environment)
                .serve_others = [this] { ServeOthers(); },
                .functions = &functions},
               modules::WholeApi()),
-      // A forked child would keep a copy of each page that changes.
       defragmentation(io, engine, gauge, modules.defragmenter(),
-                      [this] {
-                        return engine.loading.active || snapshots.running() > 0 ||
-                               modules.has_child();
-                      }),
+                      [this] { return ValuesMustStay(); }),
       console({engine, [this] { return standalone.Gather(); }, load, executor.poster(),
                [this] {
                  return cluster == nullptr ? std::nullopt : std::optional(cluster->BuildView());

@@ -109,6 +109,8 @@ struct Node::Parts {
   void FailLoading(const absl::Status& status);
   // In few words, for people.
   std::string_view Condition() const;
+  // True while defragmentation must wait.
+  bool ValuesMustStay();
 
   Environment env;
   DeferredHugePages huge_pages;  // Before any member starts a thread.

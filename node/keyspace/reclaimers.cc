@@ -1,6 +1,5 @@
 #include "node/keyspace/reclaimers.h"
 
-#include <chrono>
 #include <utility>
 
 namespace slotmesh::node {
@@ -28,15 +27,13 @@ void BackgroundReclaimer::TakeOther(std::shared_ptr<void> garbage) {
 
 void BackgroundReclaimer::Take(Garbage garbage) {
   const bool has_thread = thread_.StartOnce();
-  bool wakes = false;
   {
     const std::lock_guard<std::mutex> lock(mutex_);
     pending_ += garbage.keys();
     if (has_thread) queue_.push_back(std::exchange(garbage, {}));
-    wakes = std::exchange(sleeps_, false);
   }
-  if (wakes) wake_.notify_one();
-  if (!has_thread) Free({&garbage, 1});
+  if (has_thread) return wake_.notify_one();
+  Free({&garbage, 1});
 }
 
 void BackgroundReclaimer::Run(const std::function<void()>& on_start) {
@@ -45,10 +42,6 @@ void BackgroundReclaimer::Run(const std::function<void()>& on_start) {
   for (;;) {
     {
       std::unique_lock<std::mutex> lock(mutex_);
-      // A wake-up costs more than freeing a thousand elements. So the next garbage may gather.
-      constexpr std::chrono::microseconds kGatherTime(300);
-      if (queue_.empty()) wake_.wait_for(lock, kGatherTime, [this] { return stop_; });
-      sleeps_ = queue_.empty();
       wake_.wait(lock, [this] { return stop_ || !queue_.empty(); });
       if (queue_.empty()) return;
       batch.swap(queue_);

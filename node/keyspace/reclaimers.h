@@ -49,8 +49,7 @@ class BackgroundReclaimer : public Reclaimer {
   uint64_t pending_ = 0;
   uint64_t freed_ = 0;
   bool stop_ = false;
-  bool sleeps_ = false;  // The thread waits without a timeout, so new garbage must wake it.
-  LazyThread thread_;    // The last member, because it uses the others.
+  LazyThread thread_;  // The last member, because it uses the others.
 };
 
 }  // namespace slotmesh::node

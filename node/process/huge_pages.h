@@ -19,7 +19,8 @@ class DeferredHugePages {
   // Turns huge pages off. If they are off already, they stay off.
   DeferredHugePages();
 
-  // Turns them off when `used_bytes` is an eighth below its peak. Turns them on when it has
+  // `used_bytes` counts whole pages, so defragmentation lowers it.
+  // Turns them off when it is an eighth below its peak. Turns them on when it has
   // regained that peak or has doubled, and is at least kUsedBytesMin.
   void OnMemoryUse(uint64_t used_bytes);
 

@@ -322,8 +322,10 @@ Stream* Stream::Relocate(MemoryMover& mover) {
   RebuildIfSmall(groups_);
   size_t elements = 0;
   for (auto& [name, group] : groups_) {
-    elements += 1 + group->consumers().size() + group->pending().size();
-    if (elements > kRebuiltElementsMax) break;
+    if (++elements > kRebuiltElementsMax) break;
+    const size_t own = group->consumers().size() + group->pending().size();
+    if (elements + own > kRebuiltElementsMax) continue;
+    elements += own;
     group.reset(group.release()->Relocate(mover));
   }
   return mover.Move(this);
