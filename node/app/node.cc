@@ -462,7 +462,9 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   parts->cron.OnTick([parts = parts.get()] { parts->migrator.Tick(); });
   parts->cron.OnTick([parts = parts.get()] {
     parts->defragmentation.Tick();
-    parts->huge_pages.OnMemoryUse(parts->gauge.last_reading().active_bytes);
+    const uint64_t used = parts->engine.used_memory_bytes;
+    if (parts->stats.defrag.running_percent != 0) return parts->huge_pages.OnDefragmentation(used);
+    parts->huge_pages.OnMemoryUse(used);
   });
   status = parts->settings.Begin();
   if (!status.ok()) return status;

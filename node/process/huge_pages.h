@@ -19,10 +19,12 @@ class DeferredHugePages {
   // Turns huge pages off. If they are off already, they stay off.
   DeferredHugePages();
 
-  // `used_bytes` counts whole pages, so defragmentation lowers it.
-  // Turns them off when it is an eighth below its peak. Turns them on when it has
+  // Turns them off when `used_bytes` is an eighth below its peak. Turns them on when it has
   // regained that peak or has doubled, and is at least kUsedBytesMin.
   void OnMemoryUse(uint64_t used_bytes);
+  // Call this instead while defragmentation runs, which makes holes even if the use stays level.
+  // Turns them off until the use has grown by at least an eighth.
+  void OnDefragmentation(uint64_t used_bytes);
 
  private:
   const bool allowed_;

@@ -40,5 +40,16 @@ TEST(DeferredHugePagesTest, TheyAreOffWhileTheDataIsSmallerThanItWas) {
   }
 }
 
+TEST(DeferredHugePagesTest, AfterDefragmentationTheyAreOffUntilTheDataGrows) {
+  AvoidHugePages(false);
+  DeferredHugePages pages;
+  pages.OnMemoryUse(800 << 20);
+  pages.OnDefragmentation(800 << 20);
+  pages.OnMemoryUse(899 << 20);
+  EXPECT_TRUE(HugePagesAreOff());
+  pages.OnMemoryUse(900 << 20);
+  EXPECT_FALSE(HugePagesAreOff());
+}
+
 }  // namespace
 }  // namespace slotmesh::node
