@@ -42,7 +42,8 @@ def svg(title: str, rows: Mapping[str, Mapping[str, float]], notes: Sequence[str
     bottom = top + math.ceil(len(rows) / _COLUMNS) * panel_height
     width, height = 2 * _MARGIN + _COLUMNS * _PANEL_WIDTH, bottom + len(notes) * _LINE
     parts = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}"',
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}"'
+        f' height="{height}"',
         ' font-family="Helvetica, Arial, sans-serif" font-size="12" fill="#1f2328">',
         '<rect width="100%" height="100%" fill="white"/>',  # Keeps a dark page's text readable.
         _text(_MARGIN, _MARGIN + _LINE, title, ' font-size="17" font-weight="bold"'),

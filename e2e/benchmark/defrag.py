@@ -5,8 +5,11 @@ that matches --filter, and loses three of four keys. The peers get only strings.
 """
 
 import argparse
+import collections
+import itertools
 import os
 import re
+import statistics
 import time
 
 from benchmark.comparison import Comparison
@@ -19,10 +22,11 @@ from harness.settings import Settings
 _BYTES = 700_000_000
 _SECONDS_MAX = 60
 _RATIO_GOAL = 1.3
-_SAMPLE_SECONDS = 3
+_SAMPLE_SECONDS = 0.5
+_SAMPLES = 8
 
 
-def _get_p999_ms(node: Node) -> float:
+def _gets_ms(node: Node) -> list[float]:
     """Probes at intervals, because a closed loop would count each stall only once."""
     times, end = [], time.perf_counter() + _SAMPLE_SECONDS
     with node.connect() as connection:
@@ -30,7 +34,7 @@ def _get_p999_ms(node: Node) -> float:
             connection.call("GET", "missing")
             times.append((time.perf_counter() - begin) * 1000)
             time.sleep(0.0002)
-    return float(percentiles(times)[99.9])
+    return times
 
 
 def _cpu_percent(node: Node) -> float:
@@ -39,20 +43,27 @@ def _cpu_percent(node: Node) -> float:
     return (cpu_seconds(node) - before) / _SAMPLE_SECONDS * 100
 
 
-def _measure(node: Node, kind: str, size: float) -> dict[str, float]:
-    count = holes.fill(node, kind, round(_BYTES * size))
-    figures = {"p99.9 of GET before the deletes, ms": _get_p999_ms(node),
-               "% of a core before them": _cpu_percent(node)}
-    holes.delete_three_of_four(node, count)
-    begin = time.monotonic()
-    figures["resident to used, at once"] = holes.resident_to_used(node)
-    figures["% of a core after them"] = _cpu_percent(node)
-    figures["p99.9 of GET after them, ms"] = _get_p999_ms(node)
+def _costs(node: Node) -> dict[str, float]:
+    """Alternates between the default and `no`, which cancels the machine's own stalls."""
+    modes = {"with activedefrag no": "no",
+             "by default": node.call("CONFIG", "GET", "activedefrag")[1]}
+    times, percents = collections.defaultdict(list), collections.defaultdict(list)
+    for name, mode in [*modes.items()] * _SAMPLES:
+        node.call("CONFIG", "SET", "activedefrag", mode)
+        time.sleep(0.1)  # The mode takes effect at the next tick.
+        times[name].extend(_gets_ms(node))
+        percents[name].append(_cpu_percent(node))
+    return {**{f"p99.9 of GET {name}, ms": percentiles(times[name])[99.9] for name in modes},
+            **{f"% of a core {name}": statistics.mean(percents[name]) for name in modes}}
+
+
+def _return(node: Node) -> dict[str, float]:
+    begin, first = time.monotonic(), holes.resident_to_used(node)
     while holes.resident_to_used(node) > _RATIO_GOAL and time.monotonic() < begin + _SECONDS_MAX:
         time.sleep(0.5)
-    figures[f"seconds until {_RATIO_GOAL}, at most {_SECONDS_MAX}"] = time.monotonic() - begin
-    figures["resident to used, then"] = holes.resident_to_used(node)
-    return figures
+    return {"resident to used, at once": first,
+            f"seconds until {_RATIO_GOAL}, at most {_SECONDS_MAX}": time.monotonic() - begin,
+            "resident to used, then": holes.resident_to_used(node)}
 
 
 def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
@@ -63,9 +74,13 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
     tables = {kind: Comparison(kind) for kind in kinds}
     for kind, table in tables.items():
         servers = contenders(settings, kind == "strings" and not options.no_peer)
-        for name, own in [*servers.items()] * options.rounds:
+        turns = itertools.product(range(options.rounds), (_costs, _return), servers.items())
+        for _, measure, (name, own) in turns:
             with formed(own, folder, 1, launcher=pinned(options.server_core)) as cluster:
-                for row, figure in _measure(cluster.nodes[0], kind, options.size).items():
+                [node] = cluster.nodes
+                count = holes.fill(node, kind, round(_BYTES * options.size))
+                holes.delete_three_of_four(node, count)
+                for row, figure in measure(node).items():
                     table.add(row, name, figure)
         print(f"measured {kind}", flush=True)
     return "\n".join(table.text() for table in tables.values())
