@@ -23,7 +23,8 @@ static int Close(RedisModuleCtx* ctx, RedisModuleString** argv, int argc) {
   return REDISMODULE_OK;
 }
 
-int RedisModule_OnLoad(RedisModuleCtx* ctx, RedisModuleString** argv, int argc) {
+SLOTMESH_MODULE_ENTRY int RedisModule_OnLoad(RedisModuleCtx* ctx, RedisModuleString** argv,
+                                             int argc) {
   if (RedisModule_Init(ctx, "borrower", 1, REDISMODULE_APIVER_1) != REDISMODULE_OK ||
       RedisModule_CreateCommand(ctx, "borrower.open", Open, "", 1, 1, 1) != REDISMODULE_OK) {
     return REDISMODULE_ERR;
