@@ -36,6 +36,12 @@ bool Fits(const ListNode& node, const ListpackItem& item, const NodeLimit& limit
   return !limit.Exceeds(node.bytes() + item.EncodedSize(), node.count() + size_t{1});
 }
 
+// A buffer that has just grown is over half full, so a trim copies less than was removed.
+void TrimIfSparse(ListNode& node) {
+  constexpr size_t kSpareBytes = 128;
+  if (node.allocated() > node.bytes() * 5 / 2 + kSpareBytes) node.Trim();
+}
+
 }  // namespace
 
 // Adds the change of a node's allocation to the list's count at the end of the full expression.
@@ -120,6 +126,9 @@ void List::ExpectGrowth(size_t bytes, size_t elements, const TypeSettings& setti
 }
 
 void List::SettleAfterShrinking(const TypeSettings& settings) {
+  if (head_ == nullptr) return;
+  TrimIfSparse(*Change(head_));
+  TrimIfSparse(*Change(tail_));
   if (!chain_ || nodes_ != 1) return;
   const NodeLimit limit = LimitOf(settings);
   chain_ = head_->bytes() > limit.bytes / 2 || size_ > limit.count / 2;
@@ -200,6 +209,7 @@ bool List::Set(int64_t index, const ListpackItem& item, const TypeSettings& sett
   const size_t after = node->bytes() - ListpackView::ElementSize(at) + item.EncodedSize();
   if (!chain_ || node->count() == 1 || !limit.Exceeds(after, node->count())) {
     Change(node)->Splice(at, 1, {&item, 1}, limit.bytes);
+    TrimIfSparse(*Change(node));
     Recompress(node, settings);
     return true;
   }
@@ -343,6 +353,7 @@ uint64_t List::Remove(const ListpackItem& item, uint64_t max, ListEnd from,
         Unlink(node);
         Recompress(nullptr, settings);
       } else {
+        TrimIfSparse(*Change(node));
         Recompress(node, settings);
       }
     }

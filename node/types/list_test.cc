@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <random>
 
@@ -67,6 +68,36 @@ TEST(ListTest, OneMillionElementsOf14BytesTakeAtMost17Each) {
     list.ExpectGrowth(1 << 20, 1, {});
     for (int i = 0; i < 1'000'000; ++i) list.Push(end, "member:" + std::to_string(1000000 + i), {});
     EXPECT_LE(ListType().MemoryUsage(list, 0), 17'000'000u);
+  }
+}
+
+TEST(ListTest, EachWayOfShrinkingReturnsMemory) {
+  const TypeSettings settings;
+  const std::string long_text(500, 'x');
+  const ListpackItem large{std::string_view(long_text)};
+  const ListpackItem small{std::string_view("a")};
+  const std::function<void(List&)> ways[] = {
+      [&](List& list) { list.Remove(large, UINT64_MAX, ListEnd::kHead, settings); },
+      [&](List& list) { list.Erase(1, list.size() - 1, settings); },
+      [&](List& list) {
+        for (int64_t i = 0; list.Set(i, small, settings);) ++i;
+      },
+      [&](List& list) {
+        while (list.size() > 1) list.Drop(ListEnd::kTail, settings);
+      }};
+  for (const int count : {16, 1000}) {
+    for (const auto& shrink : ways) {
+      List list;
+      for (int i = 0; i < count; ++i) {
+        list.ExpectGrowth(long_text.size(), 1, settings);
+        list.Push(ListEnd::kTail, i % 4 == 0 ? small : large, settings);
+      }
+      const size_t before = list.MemoryUsage();
+      shrink(list);
+      list.SettleAfterShrinking(settings);
+      list.CheckInvariants();
+      EXPECT_LT(list.MemoryUsage(), before / 10) << count << " by way " << &shrink - ways;
+    }
   }
 }
 
