@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "admin/resp/resp_client.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
 #include "admin/session/process.h"
 #include "admin/session/session.h"
@@ -95,6 +96,20 @@ absl::Status CheckPorts(const DevNode& node, const DevOptions& options) {
       absl::StrCat("port ", taken, " is taken by another program: choose another one with --port"));
 }
 
+// Only the first start forms the cluster, so a node that is new to its directory would stay alone.
+absl::Status CheckSameNodes(const std::vector<DevNode>& nodes, const fs::path& directory) {
+  for (const DevNode& node : nodes) {
+    if (fs::exists(node.directory)) continue;
+    return WithAdvice(
+        absl::FailedPreconditionError(
+            absl::StrCat(directory.string(), " holds a smaller cluster, without node ", node.port)),
+        "Repeat its --primaries and --replicas, or delete it and its keys: slotmesh dev down "
+        "--wipe --dir " +
+            directory.string());
+  }
+  return absl::OkStatus();
+}
+
 // True if this call started the process.
 absl::StatusOr<bool> StartNode(const DevNode& node, const std::string& binary,
                                const std::vector<std::string>& more) {
@@ -154,12 +169,15 @@ absl::Status WaitForAnswer(const DevNode& node, const std::vector<std::string>& 
   }
 }
 
+absl::StatusOr<Session> Connect(const DevNode& node, const CliEnvironment& environment) {
+  return ConnectTo(node.address(), {.login = node.login, .subcommand = "dev up"}, environment);
+}
+
 // A node that was started on an old directory has its part in the cluster, but not its keys: in a
 // development cluster it goes on without them.
 absl::Status GoOnEmpty(const std::vector<DevNode>& nodes, const CliEnvironment& environment) {
   for (const DevNode& node : nodes) {
-    auto session =
-        ConnectTo(node.address(), {.login = node.login, .subcommand = "dev up"}, environment);
+    auto session = Connect(node, environment);
     if (!session.ok()) return session.status();
     const absl::Status accepted =
         session->client->Call<wire::AcceptEmptyReply>(wire::AcceptEmptyRequest()).status();
@@ -172,8 +190,7 @@ absl::Status GoOnEmpty(const std::vector<DevNode>& nodes, const CliEnvironment& 
 // again what the cluster has decided.
 absl::Status FormIfNeeded(const std::vector<DevNode>& nodes, int replicas, bool began_before,
                           const CliEnvironment& environment) {
-  auto session =
-      ConnectTo(nodes[0].address(), {.login = nodes[0].login, .subcommand = "dev up"}, environment);
+  auto session = Connect(nodes[0], environment);
   if (!session.ok()) return session.status();
   const absl::Time end = environment.now() + (began_before ? kRecallMax : absl::ZeroDuration());
   for (;;) {
@@ -225,23 +242,33 @@ std::string FindConsole(const std::vector<DevNode>& nodes, const CliEnvironment&
   return url;
 }
 
-void PrintNextSteps(const std::vector<DevNode>& nodes, const fs::path& directory,
-                    const DevOptions& options, const CliEnvironment& environment) {
+// Describes the cluster that `node` reports, which an earlier start may have formed.
+absl::StatusOr<std::string> DescribeShape(const DevNode& node, const CliEnvironment& environment) {
+  const auto session = Connect(node, environment);
+  if (!session.ok()) return session.status();
+  const auto status = session->client->Status();
+  if (!status.ok()) return status.status();
+  const auto primaries = std::ranges::count_if(status->nodes(), IsPrimary);
+  const auto replicas = std::ranges::count_if(status->nodes(), IsReplica);
+  const std::string shape = absl::StrCat(primaries, primaries == 1 ? " primary" : " primaries");
+  if (replicas == 0) return shape;
+  if (primaries == 0 || replicas % primaries != 0)
+    return absl::StrCat(shape, " and ", Counted(replicas, "replica"));
+  return absl::StrCat(shape, " with ", Counted(replicas / primaries, "replica"), " each");
+}
+
+void PrintNextSteps(const std::vector<DevNode>& nodes, const std::string& shape,
+                    const fs::path& directory, const DevOptions& options,
+                    const CliEnvironment& environment) {
   const int port = nodes[0].port;
   const std::string node = port == 7000 ? "" : absl::StrCat(" --node ", kHost, ":", port);
   const std::string dir =
       options.directory.empty() ? "" : absl::StrCat(" --dir ", directory.string());
   std::vector<std::string> addresses;
   for (const DevNode& each : nodes) addresses.push_back(absl::StrCat(each.port));
-  const std::string replicas =
-      options.replicas == 0
-          ? ""
-          : absl::StrCat(" with ", options.replicas,
-                         options.replicas == 1 ? " replica each" : " replicas each");
   std::string text =
-      absl::StrCat("A cluster of ", options.primaries,
-                   options.primaries == 1 ? " primary" : " primaries", replicas, " is up on ports ",
-                   absl::StrJoin(addresses, ", "), ".\n\n  redis-cli -c -p ", port, "\n");
+      absl::StrCat("A cluster of ", shape, " is up on ports ", absl::StrJoin(addresses, ", "),
+                   ".\n\n  redis-cli -c -p ", port, "\n");
   if (const std::string single = DirectiveOf(nodes[0], "single-port"); single != "0") {
     absl::StrAppend(&text, "  redis-cli -p ",
                     single.empty() ? absl::StrCat(nodes[0].single_port()) : single,
@@ -312,6 +339,9 @@ absl::StatusOr<DevCluster> DevUp(const DevOptions& options, const CliEnvironment
   }
   int started = 0;
   const bool began_before = fs::exists(fs::path(nodes[0].directory) / "nodes.conf");
+  if (began_before) {
+    if (auto status = CheckSameNodes(nodes, directory); !status.ok()) return status;
+  }
   if (options.dry_run) return DevCluster{.steps = StepsOfUp(nodes, began_before)};
   for (const DevNode& node : nodes) {
     const auto fresh = StartNode(node, *binary, options.server_arguments);
@@ -333,7 +363,9 @@ absl::StatusOr<DevCluster> DevUp(const DevOptions& options, const CliEnvironment
     auto status = WaitForAnswer(node, {"CLUSTER", "INFO"}, "cluster_state:ok", environment);
     if (!status.ok()) return status;
   }
-  PrintNextSteps(nodes, directory, options, environment);
+  const auto shape = DescribeShape(nodes[0], environment);
+  if (!shape.ok()) return shape.status();
+  PrintNextSteps(nodes, *shape, directory, options, environment);
   DevCluster cluster{.directory = directory.string()};
   for (const DevNode& node : nodes) {
     cluster.nodes.push_back(ToText(node.address()));

@@ -231,3 +231,21 @@ class DevConsoleTest(CliTest):
             direct.open(url, timeout=30 * PATIENCE).close()
         wait_until(lambda: taken in self.cli(*up).stdout, 30, "the node has its port", pause=0.5)
         self.assertEqual(self.cli(*up).stderr, "")
+
+
+@slotmesh_only("its command line")
+class DevShapeTest(CliTest):
+    def test_dev_up_does_not_claim_a_shape_that_its_directory_lacks(self) -> None:
+        leases = lease_ports(3)
+        for lease in leases:
+            self.addCleanup(lease.release)
+        folder = ("--dir", self.path("dev"))
+        self.addCleanup(self.cli, "dev", "down", *folder)
+        up = ("dev", "up", *folder, "--port", leases[0].port,
+              "--server-binary", self.settings.node_binary)
+        shape = "A cluster of 1 primary with 1 replica each"
+        self.assertIn(shape, self.cli(*up, "--primaries", 1, "--replicas", 1).stdout)
+        self.assertIn(shape, self.cli(*up, "--primaries", 2).stdout)
+        self.assertIn(f"holds a smaller cluster, without node {leases[2].port}",
+                      self.cli(*up, code=1).stderr)
+        self.assertEqual(len(os.listdir(self.path("dev"))), 2)
