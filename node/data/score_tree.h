@@ -87,8 +87,7 @@ class ScoreTree {
   void ForEach(absl::FunctionRef<void(ScoredMember*)> visit) const;
 
   // Defragmentation: moves the leaf that has the member of `*rank`, and the nodes above it.
-  // Advances
-  // `*rank` to the next leaf, and returns true if there is none.
+  // Advances `*rank` to the next leaf, and returns true if there is none.
   bool RelocateLeaf(uint64_t* rank, MemoryMover& mover);
   // Bytes of the nodes.
   size_t MemoryUsage() const { return leaves_ * kLeafSize + inners_ * kInnerSize; }

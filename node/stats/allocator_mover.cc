@@ -86,8 +86,8 @@ void* AllocatorMover::Copy(const void* memory) {
   const size_t bytes = sallocx(memory, 0);
   void* copy = mallocx(bytes, kWithoutCache);
   if (copy == nullptr) return nullptr;
-  PrefetchStart(static_cast<const char*>(copy) +
-                2 * bytes);  // A slab fills in the order of addresses.
+  // A slab fills in the order of addresses.
+  PrefetchStart(static_cast<const char*>(copy) + 2 * bytes);
   return std::memcpy(copy, memory, bytes);
 }
 

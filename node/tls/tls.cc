@@ -125,8 +125,7 @@ absl::Status TrustSystem(SSL_CTX* context) {
 void SetSessions(SSL_CTX* context, const Config& config) {
   SSL_CTX_set_session_id_context(
       context, reinterpret_cast<const unsigned char*>(kSessionKind.data()), kSessionKind.size());
-  // A ticket may be used again. OpenSSL's second one would parse the client's certificate once
-  // more.
+  // A client may reuse its ticket. For a second one, OpenSSL would parse its certificate again.
   SSL_CTX_set_num_tickets(context, 1);
   if (!config.tls_session_caching) {
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
