@@ -137,6 +137,8 @@ class ReplicationTest(FilesTest):
                         churn(connection, seed, 200)
                         self.assertEqual(connection.call("CLIENT", "KILL", "TYPE", "replica"), 1)
                         churn(connection, seed + 100, 200)
+                        # A slow replica still reports the link that was cut as up.
+                        primary.await_field("stats", "sync_partial_ok", str(seed + 1))
                         replica.await_link()
                 self.await_same(primary, replica)
                 self.assertEqual(self.syncs(primary)[0], 1)
