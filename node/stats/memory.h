@@ -97,7 +97,7 @@ class AllocatorGauge : public MemoryGauge {
   // Reading the allocator's statistics costs more than the rest of an idle tick.
   void RefreshIfDue(int64_t now_ms, bool busy);
   uint64_t used_bytes() const override;
-  // What the allocator reported at the last Refresh().
+  // Returns the allocator's figures of the last Refresh().
   const MemoryUse& last_reading() const { return last_reading_; }
 
  private:

@@ -74,8 +74,7 @@ class Array : public Object {
   // many as fit and stand together. REQUIRES: size > 0.
   void InsertIntoRing(uint64_t size, absl::Span<const std::string_view> texts);
   // The index that was next `back` insertions before the last one, if the array is a ring of its
-  // length. REQUIRES: back < count(), and `length` is length(), which a loop need compute only
-  // once.
+  // length. REQUIRES: back < count(), and length == length(), which a loop computes once.
   uint64_t IndexInserted(uint64_t back, uint64_t length) const;
 
   struct Shape {
