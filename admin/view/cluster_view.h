@@ -17,6 +17,7 @@
 #include "absl/time/time.h"
 #include "admin/view/health_report.h"
 #include "slots/ids.h"
+#include "slots/machines.h"
 #include "slots/slot_map.h"
 #include "slots/slot_set.h"
 #include "slots/whole_slots.h"
@@ -93,6 +94,7 @@ using FindingStarts = std::map<std::pair<std::string, slots::NodeId>, absl::Time
 struct ClusterView {
   slots::NodeId myself;
   std::shared_ptr<const slots::SlotMap> map;  // Never null.
+  slots::Machines machines;
   // `map` is from this node's files, because no majority has answered since the node started.
   bool remembered = false;
   // The addresses at which this node listens now. `map` may still have earlier ones.

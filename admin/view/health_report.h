@@ -1,6 +1,6 @@
 // A member's report of its own condition, which every gossip message carries to the other members.
 //
-// Reports inform operators and the planner of a declared cluster. No lease or failover depends on
+// Reports inform operators, planners and the choice of voters. No lease or failover depends on
 // one. The encoding is that of slots/encoding.h and takes about 40 bytes while no slots move. A
 // later version may append fields, which this version skips. All functions are pure.
 #ifndef SLOTMESH_ADMIN_VIEW_HEALTH_REPORT_H_
@@ -106,7 +106,7 @@ struct HealthReport {
   // Unix time at which the first of its TLS certificates expires. 0: it has none.
   uint32_t certificate_expiry_seconds = 0;
   std::vector<MoveReport> moves;  // The oldest kMovesMax moves of which it is the source.
-  uint32_t machine = 0;           // A hash of cluster-machine. 0: the directive is not set.
+  uint32_t machine = 0;           // slots::MachineNamed() of cluster-machine.
   // During a scale-down, the members with this ordinal or a higher one leave. 0 at other times.
   uint32_t ordinal_limit = 0;
 

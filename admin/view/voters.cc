@@ -18,8 +18,9 @@ bool VotersHaveSettled(const ClusterView& view) {
     if (node.voter) voters.insert(node.id);
   }
   const size_t wanted = WantedVoters(view, map.nodes.size());
-  return voters.size() == wanted &&
-         !ledger::VoterPlacement(map, online, wanted).BestReplacement(voters).has_value();
+  return voters.size() == wanted && !ledger::VoterPlacement(map, view.machines, online, wanted)
+                                         .BestReplacement(voters)
+                                         .has_value();
 }
 
 }  // namespace slotmesh::admin

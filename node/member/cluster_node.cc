@@ -386,6 +386,7 @@ void ClusterNode::TickWhileBusy() {
 void ClusterNode::ReportCondition() {
   observer_->Tick();
   local_.report = observer_->OwnReport();
+  local_.machines = observer_->machines();
   driver_->Report(local_);
   admin_->Tick();
 }

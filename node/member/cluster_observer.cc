@@ -60,6 +60,8 @@ void ClusterObserver::Tick() {
   if (reported_ != sources_.state.shared_picture()) {
     reported_ = sources_.state.shared_picture();
     reports_.Update(reported_->peers, Uptime());
+    reports_.SetOwnMachine(sources_.state.self_id(),
+                           slots::MachineNamed(sources_.engine.config.cluster_machine));
   }
   if (Uptime() >= diagnose_at_) NoteFindingStarts();
 }
@@ -177,6 +179,7 @@ admin::ClusterView ClusterObserver::BuildView() const {
   admin::ClusterView view{
       .myself = state.self_id(),
       .map = remembered ? picture.remembered : picture.map,
+      .machines = machines(),
       .remembered = remembered,
       .own_info = state.own_info(),
       .ok = state.ok(),

@@ -33,6 +33,7 @@ class ClusterObserver {
   // This node's report, encoded for gossip.
   std::string OwnReport() const;
   admin::ClusterView BuildView() const;
+  const slots::Machines& machines() const { return reports_.machines(); }
   // The findings as fields of CLUSTER INFO. Many clients send that command when they connect, so
   // the calls of one millisecond and picture share a diagnosis.
   const std::string& InfoFields();

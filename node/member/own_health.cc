@@ -13,7 +13,7 @@
 #include "node/process/version.h"
 #include "node/tls/certificates.h"
 #include "slots/base/time_units.h"
-#include "slots/encoding.h"
+#include "slots/machines.h"
 
 namespace slotmesh::node {
 namespace {
@@ -107,10 +107,6 @@ uint32_t FirstExpiry(const Certificates* certificates) {
   return first.has_value() ? std::max<uint32_t>(ClampSeconds(*first), 1) : 0;
 }
 
-uint32_t HashOfMachine(std::string_view name) {
-  return name.empty() ? 0 : static_cast<uint32_t>(slots::Checksum(name)) | 1;
-}
-
 void AddMoves(const HealthSources& sources, HealthReport* report) {
   if (sources.moves.running() == 0) return;
   const int64_t now_ms = sources.engine.now_ms;
@@ -142,7 +138,7 @@ HealthReport GatherOwnHealth(const HealthSources& sources) {
       .commands_per_second = static_cast<uint64_t>(engine.stats.command_rate.per_second()),
       .wall_seconds = ClampSeconds(engine.clock.WallMicros() / kMicrosPerSecond),
       .certificate_expiry_seconds = FirstExpiry(engine.certificates),
-      .machine = HashOfMachine(engine.config.cluster_machine)};
+      .machine = slots::MachineNamed(engine.config.cluster_machine)};
   AddFiles(sources, &report);
   AddMemory(engine, &report);
   AddReplication(sources, &report);

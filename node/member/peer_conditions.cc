@@ -13,14 +13,15 @@ void PeerConditions::Update(const std::vector<PeerHealth>& peers, absl::Duration
     entry = {.bytes = peer.report,
              .changed_at = uptime,
              .report = admin::DecodeHealthReport(peer.report)};
-    if (fresh && entry.report.has_value()) {
-      entry.wall_at_start = absl::FromUnixSeconds(entry.report->wall_seconds) - uptime;
-    }
+    if (!entry.report.has_value()) continue;
+    machines_.Set(peer.node, entry.report->machine);
+    if (fresh) entry.wall_at_start = absl::FromUnixSeconds(entry.report->wall_seconds) - uptime;
   }
   if (entries_.size() == peers.size()) return;
   std::erase_if(entries_, [&](const auto& entry) {
-    return std::none_of(peers.begin(), peers.end(),
-                        [&](const PeerHealth& peer) { return peer.node == entry.first; });
+    const bool has_left = std::ranges::count(peers, entry.first, &PeerHealth::node) == 0;
+    if (has_left) machines_.Set(entry.first, 0);
+    return has_left;
   });
 }
 

@@ -15,6 +15,7 @@
 #include "admin/view/health_report.h"
 #include "node/cluster/link/control_link.h"
 #include "slots/ids.h"
+#include "slots/machines.h"
 
 namespace slotmesh::node {
 
@@ -29,6 +30,12 @@ class PeerConditions {
   // Sets `report` and `clock_offset` of `state`. REQUIRES: its id and health are set.
   void Fill(absl::Time wall, absl::Duration uptime, admin::NodeState* state) const;
 
+  // Has the machine of each peer's last report, however old that is.
+  const slots::Machines& machines() const { return machines_; }
+  void SetOwnMachine(const slots::NodeId& self, slots::MachineId machine) {
+    machines_.Set(self, machine);
+  }
+
  private:
   struct Entry {
     std::string bytes;
@@ -40,6 +47,7 @@ class PeerConditions {
   };
 
   std::map<slots::NodeId, Entry> entries_;
+  slots::Machines machines_;
 };
 
 }  // namespace slotmesh::node

@@ -102,6 +102,7 @@ void Ledger::Impl::OnInput(absl::Time now, const VoterHealth& input, LedgerOutpu
   cluster_protocol_ = std::min(input.protocol, options_.protocol);
   awaits_member_ = input.awaits_member;
   fixed_voters_ = input.fixed_voters;
+  machines_ = input.machines;
 }
 
 void Ledger::Impl::OnInput(absl::Time now, const VersionHeard& input, LedgerOutput* out) {

@@ -47,6 +47,7 @@
 #include "slots/ledger/raft_types.h"
 #include "slots/ledger/standing.h"
 #include "slots/ledger/state.h"
+#include "slots/machines.h"
 #include "slots/slot_map.h"
 
 namespace slotmesh::ledger {
@@ -105,6 +106,7 @@ struct VoterHealth {
   // True while a member is neither heard nor declared dead, so that `protocol` may still rise.
   bool awaits_member = false;
   size_t fixed_voters = 0;  // This node's cluster-voters.
+  slots::Machines machines = {};
 };
 // Somebody said which version it has.
 struct VersionHeard {

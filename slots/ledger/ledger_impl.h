@@ -175,6 +175,7 @@ class Ledger::Impl {
   uint32_t cluster_protocol_ = 1;  // As VoterHealth says.
   bool awaits_member_ = true;      // The same. True before the first VoterHealth.
   size_t fixed_voters_ = 0;        // The same.
+  slots::Machines machines_;       // The same.
   // The state shares nothing any more, but the log has entries that an older build cannot read.
   bool log_blocks_downgrade_ = false;
   uint64_t last_ticket_ = 0;

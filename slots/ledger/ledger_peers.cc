@@ -211,6 +211,7 @@ void Ledger::Impl::TickVoters(absl::Time now, LedgerOutput* out) {
   }
   facts.leader = options_.self;
   facts.fixed_voters = fixed_voters_;
+  facts.machines = machines_;
   facts.servers = servers_;
   facts.servers[options_.self] = server_;
   std::erase_if(leaving_, [now](const auto& item) { return now >= item.second; });

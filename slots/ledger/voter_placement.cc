@@ -4,22 +4,24 @@
 #include <functional>
 #include <limits>
 #include <map>
+#include <string>
 #include <string_view>
 
 namespace slotmesh::ledger {
 
-VoterPlacement::VoterPlacement(const slots::SlotMapData& map, const Nodes& candidates,
-                               size_t wanted) {
+VoterPlacement::VoterPlacement(const slots::SlotMapData& map, const slots::Machines& machines,
+                               const Nodes& candidates, size_t wanted) {
   Nodes primaries;
   for (const slots::ShardInfo& shard : map.shards) {
     if (!shard.slots.empty()) primaries.insert(shard.primary);
   }
-  std::array<std::map<std::string_view, size_t>, kDomains> indexes;
+  std::array<std::map<std::string, size_t>, kDomains> indexes;
   for (const slots::NodeInfo& node : map.nodes) {
     if (!candidates.contains(node.id)) continue;
     // A member without a shard shares its data with nobody.
     const std::string_view shard = node.shard.is_zero() ? node.id.bytes() : node.shard.bytes();
-    const std::array<std::string_view, kDomains> names = {node.zone, node.ip, shard};
+    const std::string machine = std::to_string(machines.Of(node));
+    const std::array<std::string_view, kDomains> names = {node.zone, machine, shard};
     Candidate candidate{
         .id = node.id, .arbiter = node.arbiter, .primary = primaries.contains(node.id)};
     for (size_t kind = 0; kind < kDomains; ++kind) {
@@ -31,7 +33,7 @@ VoterPlacement::VoterPlacement(const slots::SlotMapData& map, const Nodes& candi
   for (size_t kind = 0; kind < kDomains; ++kind) no_voters_[kind].resize(indexes[kind].size());
   const Counts members = Count(candidates);
   const int minority = (static_cast<int>(wanted) - 1) / 2;
-  for (const Domain kind : {kZone, kHost}) {
+  for (const Domain kind : {kZone, kMachine}) {
     size_t places = 0;
     for (const int count : members[kind]) places += static_cast<size_t>(std::min(count, minority));
     limit_[kind] = places >= wanted ? minority : std::numeric_limits<int>::max();
@@ -55,11 +57,11 @@ VoterPlacement::Cost VoterPlacement::CostOfAdding(const Counts& counts,
   const auto beside = [&](Domain kind) { return counts[kind][candidate.domain[kind]]; };
   const auto exceeds = [&](Domain kind) { return beside(kind) >= limit_[kind] ? 1 : 0; };
   return {exceeds(kZone),
-          exceeds(kHost),
+          exceeds(kMachine),
           candidate.arbiter ? 0 : 1,
           candidate.primary ? 0 : 1,
           beside(kZone),
-          beside(kHost),
+          beside(kMachine),
           beside(kShard)};
 }
 

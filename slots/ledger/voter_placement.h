@@ -1,9 +1,9 @@
 // Ranks the sets of members that could vote. The criteria are, most important first:
 //
-//   1. No zone holds a majority, and no host does, if the members allow that.
+//   1. No zone holds a majority, and no machine does, if the members allow that.
 //   2. Arbiters vote.
 //   3. Primaries that own slots vote, so that the loss of replicas costs no votes.
-//   4. The voters are spread evenly over zones, then hosts, then shards.
+//   4. The voters are spread evenly over zones, then machines, then shards.
 //
 // An exchange of voters always gives a strictly better set, so the voters cannot flap.
 //
@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "slots/ids.h"
+#include "slots/machines.h"
 #include "slots/slot_map.h"
 
 namespace slotmesh::ledger {
@@ -29,7 +30,8 @@ class VoterPlacement {
 
   // `candidates` are the members that may vote, and `wanted` is the final number of voters. All
   // methods ignore voters that are not candidates.
-  VoterPlacement(const slots::SlotMapData& map, const Nodes& candidates, size_t wanted);
+  VoterPlacement(const slots::SlotMapData& map, const slots::Machines& machines,
+                 const Nodes& candidates, size_t wanted);
 
   // The best further voter. Absent if all candidates vote.
   std::optional<slots::NodeId> BestAddition(const Nodes& voters) const;
@@ -40,7 +42,7 @@ class VoterPlacement {
   std::optional<slots::NodeId> BestReplacement(const Nodes& voters) const;
 
  private:
-  enum Domain : uint8_t { kZone, kHost, kShard, kDomains };
+  enum Domain : uint8_t { kZone, kMachine, kShard, kDomains };
   // Compared in order; less is better. The entries follow the criteria above.
   using Cost = std::array<int, 7>;
   // For each kind of domain, the number of voters in each of them.
@@ -65,7 +67,7 @@ class VoterPlacement {
 
   std::vector<Candidate> candidates_;  // Sorted by id.
   Counts no_voters_;
-  // The most votes that a zone or a host should hold.
+  // The most votes that a zone or a machine should hold.
   std::array<int, kShard> limit_{};
 };
 

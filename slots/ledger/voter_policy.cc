@@ -121,7 +121,7 @@ VoterStep NextVoterStep(const VoterFacts& facts) {
     if (facts.alive.contains(node.id)) candidates.insert(node.id);
   }
   const size_t wanted = WantedVoters(*facts.map, members, facts.fixed_voters);
-  const VoterPlacement placement(*facts.map, candidates, wanted);
+  const VoterPlacement placement(*facts.map, facts.machines, candidates, wanted);
   VoterPlacement::Nodes taken = GoodNodes(facts, now.voters);
   const size_t good = taken.size();
   const bool whole = good == now.voters.size();

@@ -13,6 +13,7 @@
 #include <variant>
 
 #include "slots/ledger/raft_types.h"
+#include "slots/machines.h"
 #include "slots/slot_map.h"
 
 namespace slotmesh::ledger {
@@ -30,6 +31,7 @@ struct VoterFacts {
   std::set<ServerId> lagging;
   NodeId leader;
   size_t fixed_voters = 0;  // See WantedVoters.
+  slots::Machines machines;
 };
 
 struct KeepVoters {};

@@ -103,6 +103,19 @@ TEST_F(VoterPolicyTest, Safety37AMajorityOutlivesAMinorityOfThePrimariesOrAllRep
   }
 }
 
+TEST_F(VoterPolicyTest, Safety37ContainersOfOneMachineHoldNoMajority) {
+  Shards(3, 3);
+  for (size_t i = 0; i < map_.nodes.size(); ++i) map_.nodes[i].ip = absl::StrCat("10.1.0.", i);
+  Voters({1});
+  Settle();
+  EXPECT_EQ(VotingPrimaries(), 3u);
+  // All primaries run on machine 1.
+  for (size_t i = 0; i < map_.nodes.size(); ++i) facts_.machines.Set(map_.nodes[i].id, 1 + i % 3);
+  Settle();
+  EXPECT_EQ(configuration_.voters.size(), 5u);
+  EXPECT_EQ(VotingPrimaries(), 2u);
+}
+
 TEST_F(VoterPolicyTest, Safety10NoLiveVoterGoesWhileVotersThatSeemAliveLackAnEntry) {
   Shards(3, 2);
   Voters({1, 2, 3, 5, 6});

@@ -356,7 +356,7 @@ class FakeControl : public ClusterControl {
     ledger::VoterPlacement::Nodes members;
     for (const slots::NodeInfo& node : data_.nodes) members.insert(node.id);
     const size_t wanted = ledger::WantedVoters(data_, members.size(), /*fixed_voters=*/0);
-    const ledger::VoterPlacement placement(data_, members, wanted);
+    const ledger::VoterPlacement placement(data_, /*machines=*/{}, members, wanted);
     ledger::VoterPlacement::Nodes voters;
     while (voters.size() < wanted) voters.insert(*placement.BestAddition(voters));
     for (slots::NodeInfo& node : data_.nodes) node.voter = voters.contains(node.id);

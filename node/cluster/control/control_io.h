@@ -21,6 +21,7 @@
 #include "slots/ids.h"
 #include "slots/ledger/entry.h"
 #include "slots/ledger/state.h"
+#include "slots/machines.h"
 #include "slots/slot_map.h"
 
 namespace slotmesh::node {
@@ -113,6 +114,7 @@ struct LocalState {
   // As in MeetNode. Set only while the other members may require a secret that this node lacks.
   std::vector<std::string> password_proofs = {};
   gossip::StoredPosition stored = {};  // Of the append-only file that this process has loaded.
+  slots::Machines machines = {};       // From the members' reports, which only the engine decodes.
 
   friend bool operator==(const LocalState&, const LocalState&) = default;
 };

@@ -163,10 +163,14 @@ void MembershipMachine::OnOwnEntryDecided(absl::Time now, const ledger::ApplyRes
 }
 
 std::optional<ledger::VoterHealth> MembershipMachine::StepVoters(const ControlFacts& facts) {
+  // The protocol version of the first release that spreads the votes by cluster-machine.
+  constexpr uint32_t kVotesByMachineSince = 6;
   if (facts.now < voters_at_) return std::nullopt;
   voters_at_ = facts.now + node_timeout_ / 2;
-  ledger::VoterHealth health{
-      .alive = {record_.id}, .protocol = protocol_, .fixed_voters = facts.local.fixed_voters};
+  ledger::VoterHealth health{.alive = {record_.id},
+                             .protocol = protocol_,
+                             .fixed_voters = facts.local.fixed_voters,
+                             .machines = facts.local.machines};
   for (uint32_t i = 0; i < facts.peers.size(); ++i) {
     const gossip::MemberView member = facts.peers.At(i);
     if (member.member->id == record_.id) continue;
@@ -176,6 +180,9 @@ std::optional<ledger::VoterHealth> MembershipMachine::StepVoters(const ControlFa
     // The leader hears every live member. It assumes the oldest protocol for one it never heard.
     const uint32_t speaks = member.heard == nullptr ? 1 : member.heard->beat.protocol;
     health.protocol = std::min(health.protocol, speaks);
+    // An older leader knows only addresses. Leaders of two releases must not undo each other's
+    // choice.
+    if (member.heard != nullptr && speaks < kVotesByMachineSince) health.machines = {};
     if (member.heard == nullptr && member.state != gossip::State::kDead)
       health.awaits_member = true;
   }
