@@ -194,6 +194,12 @@ MaybeStep PlaceLeftOver(const Facts& facts) {
   return PlaceSpare(facts.roster);
 }
 
+MaybeStep Separate(const Facts& facts) {
+  const MaybeStep step = SeparateNewShard(facts.view, facts.roster);
+  if (!step.has_value()) return std::nullopt;
+  return AwaitCopies(facts).value_or(*step);
+}
+
 // The first slots wait for all copies and voters, so that the cluster survives a failure at once.
 LayoutStep AssignFirstSlots(const Facts& facts) {
   if (MaybeStep wait = AwaitCopies(facts)) return *wait;
@@ -287,8 +293,8 @@ LayoutStep LayoutPlanner::Step(const Declaration& declared, const ClusterView& v
   if (MaybeStep step = RemoveReplaced(facts)) return *std::move(step);
   if (view.map->assigned_slots() == 0 && !may_form) return WaitStep("the cluster may not form yet");
   if (!view.moves.empty() || !view.open_slots.empty()) return WaitStep("slots are moving");
-  for (const auto rule :
-       {AwaitNewcomers, Shrink, PlaceMembers, RetireLeavers, PlaceLeftOver, AssignSlots, EvenOut}) {
+  for (const auto rule : {AwaitNewcomers, Shrink, PlaceMembers, RetireLeavers, PlaceLeftOver,
+                          Separate, AssignSlots, EvenOut}) {
     if (MaybeStep step = rule(facts)) return *std::move(step);
   }
   return {};

@@ -7,7 +7,8 @@
 //   3. Give a shard its missing replica, or build a new shard.
 //   4. Hand over from a leaving primary, and remove the leaving members.
 //   5. Make a left-over member an extra replica.
-//   6. Give out the slots of a new cluster, or even out the slots.
+//   6. Separate the copies of a shard that has no slots yet.
+//   7. Give out the slots of a new cluster, or even out the slots.
 // No operation discards the last copy of a slot, so a lost shard waits for an operator (SAFETY 30).
 //
 // Each plan follows from the view alone, so a new leader continues where the last one stopped. The

@@ -69,8 +69,24 @@ TEST(Layout, SpreadsCopiesOverMachinesWithinOneZone) {
   for (int i = 0; i < 6; ++i) cluster.Join(i, "a", /*machine=*/1 + i / 2);
   cluster.Settle();
   for (const slots::ShardInfo& shard : cluster.map.shards) {
-    EXPECT_NE(cluster.states[shard.primary].report->machine,
-              cluster.states[shard.replicas.at(0)].report->machine);
+    EXPECT_NE(cluster.machines.Of(cluster.Node(shard.primary)),
+              cluster.machines.Of(cluster.Node(shard.replicas.at(0))));
+  }
+}
+
+TEST(Layout, TheShardsOfAFourthMachineGetSlotsOnlyWithACopyElsewhere) {
+  for (const int steps_between_joins : {0, 1, 3, 100}) {
+    TestCluster cluster({.primaries = 6, .replicas = 1, .auto_rebalance = true});
+    for (int i = 0; i < 12; ++i) cluster.Join(i, "", /*machine=*/1 + i / 4);
+    cluster.Settle();
+    for (int i = 12; i < 16; ++i) {
+      cluster.Join(i, "", /*machine=*/4);
+      for (int step = 0; step < steps_between_joins; ++step) cluster.Step();
+    }
+    EXPECT_EQ(cluster.Settle().kind, Kind::kNone);
+    ExpectLayout(cluster, 16);
+    const RoleLayout layout = RoleLayout::Of(cluster.View());
+    for (size_t i = 0; i < layout.shards.size(); ++i) EXPECT_EQ(RiskOf(layout.PlacesOf(i)), 0);
   }
 }
 
@@ -219,9 +235,14 @@ TEST(Layout, AMemberWithoutAStopHookIsRemovedBeforeTheOneThatReports) {
   ExpectLayout(cluster, 6);
 }
 
+// Machine 0 stands for one of its own.
+void JoinAnywhere(TestCluster& cluster, int ordinal, std::mt19937_64& random) {
+  const uint32_t machine = random() % 5;
+  cluster.Join(ordinal, StrCat((machine == 0 ? random() : machine) % 3), machine);
+}
+
 // Returns the new number of members.
 int Disturb(TestCluster& cluster, int members, std::mt19937_64& random) {
-  const auto zone = [&] { return StrCat(random() % 3); };
   const int change = 1 + static_cast<int>(random() % 4);
   const slots::NodeInfo victim = cluster.map.nodes[random() % members];
   const int ordinal = static_cast<int>(*OrdinalOf(NameIn(victim.hostname)));
@@ -229,7 +250,7 @@ int Disturb(TestCluster& cluster, int members, std::mt19937_64& random) {
   const uint64_t kind = random() % 3;
   if (kind == 0 && has_copy) {
     cluster.Fail(victim.id);
-    cluster.Join(ordinal, zone());
+    JoinAnywhere(cluster, ordinal, random);
     return members;
   }
   if (kind == 1 && members > change) {
@@ -238,7 +259,7 @@ int Disturb(TestCluster& cluster, int members, std::mt19937_64& random) {
     return members - change;
   }
   for (int i = 0; i < change; ++i) {
-    cluster.Join(members + i, zone());
+    JoinAnywhere(cluster, members + i, random);
     for (uint64_t steps = random() % 4; steps > 0; --steps) cluster.Step();
   }
   return members + change;
@@ -253,7 +274,7 @@ TEST(LayoutModel, Safety30ReachesTheDeclaredLayoutWithoutLosingACopy) {
                          .replicas = static_cast<int>(random() % 3),
                          .auto_rebalance = true});
     int members = cluster.declared.members();
-    for (int i = 0; i < members; ++i) cluster.Join(i, StrCat(random() % 3));
+    for (int i = 0; i < members; ++i) JoinAnywhere(cluster, i, random);
     for (int round = 0; round < 6 && !HasFailure(); ++round) {
       if (round > 0) members = Disturb(cluster, members, random);
       for (uint64_t steps = random() % 20; steps > 0; --steps) cluster.Step();

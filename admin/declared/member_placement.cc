@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "admin/planning/role_plan.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -35,7 +36,7 @@ std::vector<Candidate> SurplusMembers(const Declaration& declared, const Roster&
 }
 
 // Lower is better. Among equal risks a spare is cheapest, and a primary needs a hand-over first.
-std::tuple<int, bool, bool> CostOf(const Candidate& candidate, const MemberList& target) {
+std::tuple<Risk, bool, bool> CostOf(const Candidate& candidate, const MemberList& target) {
   const Member& member = *candidate.member;
   if (candidate.from == nullptr) return {RiskWith(member, target), false, false};
   return {RiskWith(member, target) - RiskWith(member, candidate.from->staying), true,
@@ -62,12 +63,10 @@ LayoutStep Replicate(const Member& member, const Group& group) {
 
 // If `spare` fits badly into `target`, it can join another shard and free a member that fits
 // better. That shard never has fewer copies than before. Each exchange lowers the total risk.
-std::optional<LayoutStep> Exchange(const Declaration& declared, const Roster& roster,
-                                   const Member& spare, const MemberList& target) {
-  int lowest = RiskWith(spare, target);
-  if (lowest == 0 || !SurplusMembers(declared, roster).empty()) return std::nullopt;
-  MemberList others = target;
-  std::erase(others, &spare);
+std::optional<LayoutStep> JoinElsewhere(const Declaration& declared, const Roster& roster,
+                                        const Member& spare, const MemberList& target) {
+  Risk lowest = RiskWith(spare, target);
+  if (lowest <= 0 || !SurplusMembers(declared, roster).empty()) return std::nullopt;
   const Group* best = nullptr;
   for (const Group& group : roster.groups()) {
     const bool full = std::cmp_equal(group.staying.size(), declared.shard_size());
@@ -75,8 +74,8 @@ std::optional<LayoutStep> Exchange(const Declaration& declared, const Roster& ro
     MemberList enlarged = group.staying;
     enlarged.push_back(&spare);
     for (const Member* freed : group.staying) {
-      const int risk =
-          RiskWith(spare, group.staying) - RiskWith(*freed, enlarged) + RiskWith(*freed, others);
+      const Risk risk =
+          RiskWith(spare, group.staying) - RiskWith(*freed, enlarged) + RiskWith(*freed, target);
       if (risk >= lowest) continue;
       lowest = risk;
       best = &group;
@@ -88,16 +87,18 @@ std::optional<LayoutStep> Exchange(const Declaration& declared, const Roster& ro
 
 // REQUIRES: the spares are enough for one shard.
 LayoutStep GroupSpares(const Declaration& declared, const MemberList& spares) {
-  std::vector<Host> hosts;
-  for (const Member* spare : spares) hosts.push_back(spare->host);
-  const absl::StatusOr<Placement> placement = PlanPlacement(hosts, declared.replicas);
-  if (!placement.ok()) return WaitStep(std::string(placement.status().message()));
+  std::vector<Founder> nodes;
+  for (const Member* spare : spares) nodes.push_back({spare->place});
+  const auto shards = PlanFirstRoles(nodes, declared.replicas);
+  if (!shards.ok()) return WaitStep(std::string(shards.status().message()));
   LayoutStep step{.kind = Kind::kReplicate,
-                  .text = StrCat("building ", Counted(placement->primaries.size(), "shard"), " of ",
+                  .text = StrCat("building ", Counted(shards->size(), "shard"), " of ",
                                  spares.size(), " new members")};
-  for (size_t i = 0; i < spares.size(); ++i) {
-    const Member* const primary = spares[placement->primary_of[i]];
-    if (primary != spares[i]) step.replicas.emplace_back(spares[i]->node->id, primary->node->shard);
+  for (const ShardCopies& shard : *shards) {
+    for (size_t i = 1; i < shard.members.size(); ++i) {
+      step.replicas.emplace_back(spares[shard.members[i]]->node->id,
+                                 spares[shard.members.front()]->node->shard);
+    }
   }
   return step;
 }
@@ -139,18 +140,13 @@ std::optional<LayoutStep> FillShard(const Declaration& declared, const Roster& r
   const auto copies = std::count_if(target->replicas.begin(), target->replicas.end(),
                                     [](const Member* replica) { return replica->has_data; });
   if (best.from == nullptr && copies > 0) {
-    if (auto step = Exchange(declared, roster, *best.member, target->staying)) return step;
+    if (auto step = JoinElsewhere(declared, roster, *best.member, target->staying)) return step;
   }
   return Replicate(*best.member, *target);
 }
 
 std::optional<LayoutStep> BuildShards(const Declaration& declared, const Roster& roster) {
   const MemberList& spares = roster.spares();
-  if (std::cmp_equal(spares.size(), declared.shard_size())) {
-    for (const Member* spare : spares) {
-      if (auto step = Exchange(declared, roster, *spare, spares)) return step;
-    }
-  }
   if (std::cmp_greater_equal(spares.size(), declared.shard_size())) {
     return GroupSpares(declared, spares);
   }
@@ -177,6 +173,23 @@ std::optional<LayoutStep> PlaceSpare(const Roster& roster) {
   };
   const auto by_rank = [&](const Group& a, const Group& b) { return rank(a) < rank(b); };
   return Replicate(spare, *std::min_element(groups.begin(), groups.end(), by_rank));
+}
+
+std::optional<LayoutStep> SeparateNewShard(const ClusterView& view, const Roster& roster) {
+  const RoleLayout layout = RoleLayout::Of(view);
+  const auto member_at = [&](size_t index) -> const Member& {
+    return *std::ranges::find(roster.members(), &view.map->data().nodes[index], &Member::node);
+  };
+  for (size_t shard = 0; shard < layout.shards.size(); ++shard) {
+    if (layout.shards[shard].has_slots) continue;
+    const std::optional<Exchange> exchange = layout.BestExchange(shard);
+    if (!exchange.has_value()) continue;
+    const Member& leaver = member_at(exchange->first.member);
+    const Group* const target = roster.GroupOf(member_at(exchange->second.member));
+    if (target == nullptr) continue;
+    return leaver.primary ? HandOver(*roster.GroupOf(leaver)) : Replicate(leaver, *target);
+  }
+  return std::nullopt;
 }
 
 }  // namespace slotmesh::admin

@@ -25,6 +25,9 @@ std::optional<LayoutStep> BuildShards(const Declaration& declared, const Roster&
 // Makes a spare an extra replica of the smallest shard.
 std::optional<LayoutStep> PlaceSpare(const Roster& roster);
 
+// Begins an exchange that separates the copies of a shard without slots: one of its members joins
+// the other shard. FillShard() or BuildShards() then takes that shard's surplus member.
+std::optional<LayoutStep> SeparateNewShard(const ClusterView& view, const Roster& roster);
 // Promotes a staying replica that has the shard's data, or waits for one.
 LayoutStep HandOver(const Group& group);
 

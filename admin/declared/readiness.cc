@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "admin/declared/roster.h"
+#include "admin/diagnosis/shard_health.h"
 #include "admin/view/standing.h"
 #include "admin/view/voters.h"
 

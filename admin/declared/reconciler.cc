@@ -85,9 +85,9 @@ absl::Status Reconciler::Perform(const LayoutStep& step) {
       }
       break;
     case LayoutStep::Kind::kDetach:
-      return env_.detach(step.node);
+      return control_.DetachMember(step.node);
     case LayoutStep::Kind::kPromote:
-      return env_.promote(step.node);
+      return control_.PromoteMember(step.node, kDeclaredCause);
     case LayoutStep::Kind::kRemove:
       return control_.Forget(step.node.id, kStepTimeout);
     case LayoutStep::Kind::kRunPlan:

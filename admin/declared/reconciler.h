@@ -34,9 +34,6 @@ class Reconciler {
     std::function<void(absl::Duration)> sleep;
     std::function<bool()> stopping;
     std::function<Survey()> survey;
-    // These two ask the given replica to act.
-    std::function<absl::Status(const slots::NodeInfo&)> detach;
-    std::function<absl::Status(const slots::NodeInfo&)> promote;
     // Called whenever the reconciler's activity changes. The text is empty when it has none.
     std::function<void(const std::string&)> on_activity;
   };

@@ -48,9 +48,8 @@ std::vector<Member> Classify(const ClusterView& view) {
     const NodeState& state = view.StateOf(node.id);
     const slots::ShardInfo* const shard = view.map->FindShard(node.shard);
     const bool online = state.health == NodeHealth::kOnline;
-    const uint32_t machine = state.report.has_value() ? state.report->machine : 0;
     members.push_back({.node = &node,
-                       .host = {.ip = machine == 0 ? node.ip : StrCat(machine), .zone = node.zone},
+                       .place = PlaceOf(view, node),
                        .fate = FateOf(node, state, live_limit, live_names),
                        .online = online,
                        .reports_limit = online && LimitOf(state) != kNoLimit,
@@ -65,21 +64,12 @@ std::vector<Member> Classify(const ClusterView& view) {
 
 }  // namespace
 
-bool HasShardData(const ClusterView& view, const slots::NodeId& member) {
-  const slots::ShardInfo* const shard = view.map->ShardOf(member);
-  if (shard == nullptr) return false;
-  if (shard->primary == member) return HealthOfPrimary(view, *shard) == PrimaryHealth::kServing;
-  const NodeState& state = view.StateOf(member);
-  return state.health == NodeHealth::kOnline && state.in_sync && state.replication_offset > 0 &&
-         view.LinkOf(member) == LinkState::kUp;
-}
-
-int RiskWith(const Member& member, const MemberList& group) {
-  int risk = 0;
+Risk RiskWith(const Member& member, const MemberList& group) {
+  std::vector<Place> others;
   for (const Member* other : group) {
-    if (other != &member) risk += SharedRisk(member.host, other->host);
+    if (other != &member) others.push_back(other->place);
   }
-  return risk;
+  return AddedRisk(std::move(others), member.place);
 }
 
 bool Group::complete() const {

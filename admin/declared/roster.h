@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "admin/declared/declaration.h"
-#include "admin/planning/plan.h"
+#include "admin/planning/role_layout.h"
 #include "admin/view/cluster_view.h"
 
 namespace slotmesh::admin {
@@ -22,7 +22,7 @@ struct Member {
   };
 
   const slots::NodeInfo* node = nullptr;
-  Host host;
+  Place place;
   Fate fate = Fate::kStays;
   bool online = false;
   bool reports_limit = false;  // It is online, and its stop hook reports the scale-down.
@@ -67,11 +67,8 @@ class Roster {
   int staying_ = 0;
 };
 
-// True if the member is its shard's serving primary, or a connected replica in the in-sync set.
-bool HasShardData(const ClusterView& view, const slots::NodeId& member);
-
-// What `member` shares with the other members of `group`, by SharedRisk. 0 is best.
-int RiskWith(const Member& member, const MemberList& group);
+// The risk that `member` adds to the other members of `group`.
+Risk RiskWith(const Member& member, const MemberList& group);
 
 }  // namespace slotmesh::admin
 

@@ -33,7 +33,7 @@ bool CheckOwnIdentity(const ClusterView& view, Findings* out);
 // Reports wrong credentials, duplicates, splits and broken links. It also corrects the findings in
 // `out` that take a running member for lost.
 void CheckPeers(const ClusterView& view, Findings* out);
-// Reports shards whose copies all share a host or a zone.
+// Reports shards whose copies all share a machine or a zone, and machines with too many primaries.
 void CheckPlacement(const ClusterView& view, Findings* out);
 // Reports modules that may show one user the whole databases of another.
 void CheckModules(const ClusterView& view, Findings* out);

@@ -511,7 +511,8 @@ TEST(Check, CopiesInOnePlaceAreAWarningOnlyIfTheClusterHasAnother) {
   test.map.nodes[3].zone = test.map.nodes[4].zone = "b";
   EXPECT_THAT(First(test).cause, HasSubstr("share one zone"));
   test.map.nodes[5].zone = "b";
-  for (int number = 1; number <= 6; ++number) test.report(number).machine = 1 + number % 3;
+  for (int number = 1; number <= 6; ++number)
+    test.view.machines.Set(TestNode(number), 1 + number % 3);
   EXPECT_EQ(Brief(test).size(), 3u) << "containers of one machine have different addresses";
 }
 

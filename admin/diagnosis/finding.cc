@@ -75,6 +75,7 @@ constexpr ConditionName kConditionNames[] = {
     {ClusterCondition::kReplicaSyncing, "replica-syncing"},
     {ClusterCondition::kSlotsMoving, "slots-moving"},
     {ClusterCondition::kSlotsUneven, "slots-uneven"},
+    {ClusterCondition::kPrimariesUneven, "primaries-uneven"},
 };
 
 constexpr bool NamesEveryConditionInOrder() {

@@ -74,7 +74,8 @@ enum class ClusterCondition {
   kReplicaSyncing,
   kSlotsMoving,
   kSlotsUneven,
-  kLast = kSlotsUneven,
+  kPrimariesUneven,
+  kLast = kPrimariesUneven,
 };
 // The name that programs match, such as "node-down". A released name never changes.
 std::string_view NameOf(ClusterCondition state);

@@ -46,6 +46,30 @@ bool HasReachableCopy(const ClusterView& view, const slots::NodeId& node) {
   return state.replication_offset > 0 || (state.report.has_value() && state.report->keys > 0);
 }
 
+bool HasShardData(const ClusterView& view, const slots::NodeId& member) {
+  const slots::ShardInfo* const shard = view.map->ShardOf(member);
+  if (shard == nullptr) return false;
+  if (shard->primary == member) return HealthOfPrimary(view, *shard) == PrimaryHealth::kServing;
+  const NodeState& state = view.StateOf(member);
+  return state.health == NodeHealth::kOnline && state.in_sync && state.replication_offset > 0 &&
+         view.LinkOf(member) == LinkState::kUp;
+}
+
+std::string ObstacleToCopy(const ClusterView& view, const slots::NodeId& replica) {
+  const slots::ShardInfo* const shard = view.map->ShardOf(replica);
+  if (shard == nullptr) return "it is no member any more";
+  if (view.StateOf(replica).health != NodeHealth::kOnline) {
+    return "the other members do not hear it. Check that it runs, and that the network passes "
+           "large packets to and from its bus port";
+  }
+  if (HealthOfPrimary(view, *shard) != PrimaryHealth::kServing) {
+    return StrCat("its primary ", WhyNotServing(view, *shard));
+  }
+  return view.LinkOf(replica) == LinkState::kDown
+             ? "its link to the primary is down. Its log says why"
+             : "";
+}
+
 std::string DescribeKeys(const ClusterView& view, const slots::ShardInfo& shard) {
   std::optional<uint64_t> keys;
   for (const NodeState& state : view.nodes) {

@@ -26,6 +26,10 @@ DownShards FindDownShards(const ClusterView& view);
 
 // True if the node is online and reports data of its shard.
 bool HasReachableCopy(const ClusterView& view, const slots::NodeId& node);
+// True if the member is its shard's serving primary, or a connected replica in the in-sync set.
+bool HasShardData(const ClusterView& view, const slots::NodeId& member);
+// Why a new replica receives no data. Empty if nothing is known to be wrong.
+std::string ObstacleToCopy(const ClusterView& view, const slots::NodeId& replica);
 // The highest number of keys that a member of the shard has last reported, as in "1000 keys".
 std::string DescribeKeys(const ClusterView& view, const slots::ShardInfo& shard);
 

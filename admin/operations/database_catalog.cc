@@ -36,7 +36,7 @@ absl::Status DatabaseCatalog::CreateDatabase(const slots::DatabaseName& name,
         "slotmesh database move its node"));
   }
   const absl::StatusOr<slots::ShardId> shard =
-      on.empty() ? slots::ShardId() : FindServingShard(*view, on);
+      on.empty() ? slots::ShardId() : FindReceivingShard(*view, on);
   if (!shard.ok()) return shard.status();
   // The record comes first, so that the database never exists without its isolation.
   if (isolated) {

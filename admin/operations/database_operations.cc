@@ -24,7 +24,7 @@ absl::Status Operations::MoveDatabase(const DatabaseName& name, const std::strin
   const absl::StatusOr<ClusterView> view = SettledView();
   const absl::StatusOr<WholeDatabase> database = FindDatabase(view, name);
   if (!database.ok()) return database.status();
-  const absl::StatusOr<ShardId> target = FindServingShard(*view, to);
+  const absl::StatusOr<ShardId> target = FindReceivingShard(*view, to);
   if (!target.ok()) return target.status();
   const ShardInfo& source = *view->map->Owner(database->slot);
   ProgressReport progress;

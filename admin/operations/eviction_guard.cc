@@ -212,12 +212,12 @@ absl::Status EvictionGuard::CheckDatabaseLimit(const slots::WholeDatabase& datab
   });
 }
 
-absl::Status EvictionGuard::CheckPromotion() {
-  return Judge([this]() -> Overflows {
-    const slots::ShardInfo* const shard = view_.map->ShardOf(view_.myself);
+absl::Status EvictionGuard::CheckPromotion(const slots::NodeId& replica) {
+  return Judge([&]() -> Overflows {
+    const slots::ShardInfo* const shard = view_.map->ShardOf(replica);
     if (shard == nullptr) return {};
-    const std::string name = AddressOf(*view_.map->FindNode(view_.myself));
-    const NodeMemory& after = MemoryOf(view_.myself);
+    const std::string name = AddressOf(*view_.map->FindNode(replica));
+    const NodeMemory& after = MemoryOf(replica);
     // The primary may be stalled, so a replica within its limits does not ask it.
     if (ForecastOverflow(name, {}, after).limit_bytes == 0) return {};
     NodeMemory before = after;

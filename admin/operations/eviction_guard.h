@@ -33,8 +33,8 @@ class EvictionGuard {
   absl::Status CheckEdits(const std::vector<node::SharedEdit>& edits);
   // `database` has its new limit.
   absl::Status CheckDatabaseLimit(const slots::WholeDatabase& database);
-  // This node, a replica, is about to become the primary.
-  absl::Status CheckPromotion();
+  // The replica is about to become the primary.
+  absl::Status CheckPromotion(const slots::NodeId& replica);
 
  private:
   using Overflows = std::vector<Overflow>;

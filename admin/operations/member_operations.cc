@@ -9,6 +9,7 @@
 #include "admin/operations/eviction_guard.h"
 #include "admin/operations/join_node.h"
 #include "admin/operations/operations.h"
+#include "admin/operations/role_runner.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/cluster_size.h"
@@ -29,7 +30,7 @@ constexpr int kDrainPassesMax = 3;
 const NodeInfo* FindByAddress(const SlotMap& map, const NodeAddress& address) {
   for (const NodeInfo& node : map.data().nodes) {
     const bool same = node.ip == address.host || node.hostname == address.host;
-    if (same && node.port == address.port) return &node;
+    if (same && (node.port == address.port || node.tls_port == address.port)) return &node;
   }
   return nullptr;
 }
@@ -38,16 +39,21 @@ bool IsPrimary(const ShardInfo* shard, const NodeId& node) {
   return shard != nullptr && shard->primary == node;
 }
 
-// The shard with slots that has the fewest replicas. Shards whose primary serves come first. Null
-// if `without` is the only one.
-const ShardInfo* NeediestShard(const ClusterView& view, const ShardId& without) {
+// The shard with slots that has the fewest replicas. Shards whose primary serves come first. Among
+// equals, `replica` shares least with its copies. Null if the replica's own shard is the only one.
+const ShardInfo* NeediestShard(const ClusterView& view, const NodeInfo& replica) {
   const auto rank = [&](const ShardInfo& shard) {
-    return std::pair(HealthOfPrimary(view, shard) != PrimaryHealth::kServing,
-                     shard.replicas.size());
+    std::vector<Place> copies;
+    if (const NodeInfo* const primary = view.map->PrimaryOf(shard))
+      copies.push_back(PlaceOf(view, *primary));
+    for (const NodeId& id : shard.replicas)
+      copies.push_back(PlaceOf(view, *view.map->FindNode(id)));
+    return std::tuple(HealthOfPrimary(view, shard) != PrimaryHealth::kServing,
+                      shard.replicas.size(), AddedRisk(copies, PlaceOf(view, replica)));
   };
   const ShardInfo* neediest = nullptr;
   for (const ShardInfo& shard : view.map->data().shards) {
-    if (shard.id == without || shard.slots.empty()) continue;
+    if (shard.id == replica.shard || shard.slots.empty()) continue;
     if (neediest == nullptr || rank(shard) < rank(*neediest)) neediest = &shard;
   }
   return neediest;
@@ -87,27 +93,30 @@ absl::Status CannotDrain(const ClusterView& view, const ShardInfo& shard) {
       name, " --accept-data-loss"));
 }
 
-// Why a new replica receives no data. Empty if nothing is known to be wrong.
-std::string ObstacleToCopy(const ClusterView& view, const NodeId& replica) {
-  const ShardInfo* const shard = view.map->ShardOf(replica);
-  if (shard == nullptr) return "it is no member any more";
-  if (view.StateOf(replica).health != NodeHealth::kOnline) {
-    return "the other members do not hear it. Check that it runs, and that the network passes "
-           "large packets to and from its bus port";
-  }
-  if (HealthOfPrimary(view, *shard) != PrimaryHealth::kServing) {
-    return StrCat("its primary ", WhyNotServing(view, *shard));
-  }
-  return view.LinkOf(replica) == LinkState::kDown
-             ? "its link to the primary is down. Its log says why"
-             : "";
-}
-
 bool IsUnreachable(PrimaryHealth health) {
   return health == PrimaryHealth::kDown || health == PrimaryHealth::kSuspected;
 }
 
 }  // namespace
+
+absl::StatusOr<NodeInfo> Operations::Admit(const NodeAddress& node) {
+  ASSIGN_OR_RETURN(const ClusterView before, control_.View());
+  environment_.Report("join", StrCat("joining ", ToText(node)));
+  RETURN_IF_ERROR(JoinNode(control_, environment_, node));
+  NodeInfo joined;
+  const auto is_member = [&](const ClusterView& now) {
+    const NodeInfo* member = FindByAddress(*now.map, node);
+    // It may call itself by another address than the user does.
+    for (const NodeInfo& each : now.map->data().nodes) {
+      if (member == nullptr && before.map->FindNode(each.id) == nullptr) member = &each;
+    }
+    if (member != nullptr) joined = *member;
+    // A node that joins just after its start creates its shard only afterwards.
+    return joined.arbiter || !joined.shard.is_zero();
+  };
+  RETURN_IF_ERROR(WaitUntil("the joining", is_member));
+  return joined;
+}
 
 absl::Status Operations::AddNode(const NodeAddress& node, const std::string& replica_of,
                                  bool accept_data_loss) {
@@ -119,33 +128,52 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     if (!found.ok()) return found.status();
     shard = *found;
   }
-  environment_.Report("join", StrCat("joining ", ToText(node)));
-  if (auto status = JoinNode(control_, environment_, node); !status.ok()) return status;
-  std::optional<NodeId> joined;
-  bool arbiter = false;
-  const auto is_member = [&](const ClusterView& now) {
-    if (const NodeInfo* found = FindByAddress(*now.map, node)) joined = found->id;
-    // It may call itself by another address than the user does.
-    for (const NodeInfo& each : now.map->data().nodes) {
-      if (!joined.has_value() && before->map->FindNode(each.id) == nullptr) joined = each.id;
-    }
-    // A node that joins just after its start creates its shard only afterwards.
-    const NodeInfo* const member = joined.has_value() ? now.map->FindNode(*joined) : nullptr;
-    arbiter = member != nullptr && member->arbiter;
-    return arbiter || (member != nullptr && !member->shard.is_zero());
-  };
-  if (auto status = WaitUntil("the joining", is_member); !status.ok()) return status;
+  ASSIGN_OR_RETURN(const NodeInfo joined, Admit(node));
   if (auto status = CloseBus(); !status.ok()) return status;
   if (!shard.has_value()) {
-    const char* const next = arbiter ? "" : "; it owns no slots yet (next: slotmesh rebalance)";
+    const char* const next =
+        joined.arbiter ? "" : "; it owns no slots yet (next: slotmesh rebalance)";
     environment_.Report("done", StrCat(ToText(node), " is a member", next), true);
     return absl::OkStatus();
   }
-  if (!accept_data_loss && before->map->FindNode(*joined) != nullptr) {
-    if (auto status = CheckMayFollow(*joined, *shard); !status.ok()) return status;
+  if (!accept_data_loss && before->map->FindNode(joined.id) != nullptr) {
+    if (auto status = CheckMayFollow(joined.id, *shard); !status.ok()) return status;
   }
-  if (auto status = MakeReplica(*joined, *shard); !status.ok()) return status;
+  if (auto status = MakeReplica(joined.id, *shard); !status.ok()) return status;
   environment_.Report("done", StrCat(ToText(node), " is a replica and has a copy"), true);
+  return absl::OkStatus();
+}
+
+absl::Status Operations::AddNodes(const std::vector<NodeAddress>& nodes,
+                                  std::optional<size_t> replicas) {
+  RoleRunner roles(control_, environment_, "slotmesh add-node");
+  if (replicas.has_value()) RETURN_IF_ERROR(roles.AwaitRest());
+  for (const NodeAddress& node : nodes) RETURN_IF_ERROR(Admit(node).status());
+  RETURN_IF_ERROR(CloseBus());
+  if (replicas.has_value()) {
+    if (!environment_.rehearses) RETURN_IF_ERROR(roles.AwaitRest());
+    RETURN_IF_ERROR(roles.Run({.replicas = replicas, .evens_all_primaries = false}).status());
+  }
+  ASSIGN_OR_RETURN(const ClusterView view, control_.View());
+  const auto empty = std::ranges::count_if(
+      view.map->data().shards, [](const ShardInfo& shard) { return shard.slots.empty(); });
+  const std::string next =
+      StrCat(", with ", Counted(empty, "shard"), " without slots (next: slotmesh rebalance)");
+  environment_.Report(
+      "done",
+      StrCat("the cluster has ", view.map->data().nodes.size(), " members", empty == 0 ? "" : next),
+      true);
+  return absl::OkStatus();
+}
+
+absl::Status Operations::RebalanceRoles(bool allow_fewer_copies) {
+  RoleRunner roles(control_, environment_, "slotmesh rebalance --roles");
+  RETURN_IF_ERROR(roles.AwaitRest());
+  ASSIGN_OR_RETURN(const size_t steps, roles.Run({.allows_fewer_copies = allow_fewer_copies}));
+  environment_.Report("done",
+                      steps == 0 ? "no role needs to change"
+                                 : StrCat("changed the roles in ", Counted(steps, "step")),
+                      true);
   return absl::OkStatus();
 }
 
@@ -318,7 +346,7 @@ absl::Status Operations::DealOutReplicas(const NodeInfo& primary) {
     const ShardInfo* const shard = view->map->ShardOf(primary.id);
     if (!IsPrimary(shard, primary.id) || shard->replicas.empty()) return absl::OkStatus();
     const NodeId replica = shard->replicas.front();
-    const ShardInfo* const next = NeediestShard(*view, shard->id);
+    const ShardInfo* const next = NeediestShard(*view, *view->map->FindNode(replica));
     if (next == nullptr) return absl::OkStatus();
     environment_.Report("replicas", StrCat("giving ", AddressOf(*view->map->FindNode(replica)),
                                            ", its replica, to another primary"));
@@ -373,7 +401,7 @@ absl::Status Operations::Failover(bool force, bool accept_data_loss) {
     return IsPrimary(now.map->ShardOf(self), self);
   };
   if (!leads(*view)) {
-    RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion());
+    RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion(self));
     environment_.Report("failover", force ? "taking over" : "asking the primary to make way");
     auto status = control_.Failover(force, accept_data_loss, kStepTimeout);
     if (!status.ok()) return status;

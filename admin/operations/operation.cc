@@ -1,13 +1,44 @@
 #include "admin/operations/operation.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "admin/diagnosis/shard_health.h"
+#include "admin/planning/role_layout.h"
 #include "admin/view/member_name.h"
 #include "admin/view/ownership_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
+
+namespace {
+
+std::string WhyUnseparated(const ClusterView& view, const slots::ShardId& shard) {
+  return StrCat(
+      "copies in the shard of ", PrimaryAddress(*view.map, shard),
+      " share a machine, so it gets no slots until slotmesh rebalance --roles has separated them");
+}
+
+}  // namespace
+
+absl::Status AwaitView(ClusterControl& control, const OperationEnvironment& environment,
+                       const std::string& what,
+                       const std::function<bool(const ClusterView&)>& holds,
+                       absl::Duration timeout) {
+  const absl::Time end = environment.now() + timeout;
+  for (;;) {
+    const absl::StatusOr<ClusterView> view = control.View();
+    if (view.ok() && holds(*view)) return absl::OkStatus();
+    if (environment.cancelled()) return absl::CancelledError("the caller has gone");
+    if (environment.now() >= end) {
+      return absl::DeadlineExceededError(StrCat(what, " took longer than ",
+                                                absl::FormatDuration(timeout),
+                                                "; slotmesh check shows what is wrong"));
+    }
+    environment.sleep(kPollEvery);
+  }
+}
 
 absl::StatusOr<slots::NodeInfo> FindMember(const slots::SlotMap& map, const std::string& name) {
   std::vector<MemberNames> members;
@@ -42,6 +73,13 @@ absl::StatusOr<slots::ShardId> FindServingShard(const ClusterView& view, const s
   if (!id.ok()) return id;
   if (auto status = CheckServing(view, *view.map->FindShard(*id)); !status.ok()) return status;
   return id;
+}
+
+absl::StatusOr<slots::ShardId> FindReceivingShard(const ClusterView& view,
+                                                  const std::string& name) {
+  ASSIGN_OR_RETURN(const slots::ShardId id, FindServingShard(view, name));
+  if (std::ranges::count(ShardsToSeparate(view), id) == 0) return id;
+  return absl::FailedPreconditionError(WhyUnseparated(view, id));
 }
 
 absl::StatusOr<slots::WholeDatabase> FindDatabase(const absl::StatusOr<ClusterView>& view,
@@ -96,6 +134,10 @@ DownShards SkipUnfitShards(const ClusterView& view, const OperationEnvironment& 
         "skip",
         StrCat(PrimaryAddress(*view.map, shard.id), " lacks the required module ", lacked.front(),
                ": it is left out, and keeps its ", slots::DescribeOwned(shard.slots)));
+  }
+  for (const slots::ShardId& shard : ShardsToSeparate(view)) {
+    if (!emptied.contains(shard) && skipped.insert(shard).second)
+      environment.Report("skip", WhyUnseparated(view, shard));
   }
   return skipped;
 }

@@ -13,6 +13,7 @@
 #include "absl/time/time.h"
 #include "admin/planning/load_plan.h"
 #include "admin/planning/plan.h"
+#include "admin/view/cluster_control.h"
 #include "admin/view/cluster_view.h"
 
 namespace slotmesh::admin {
@@ -66,6 +67,12 @@ struct OperationEnvironment {
   }
 };
 
+// Polls the view until `holds`. DEADLINE_EXCEEDED with `what` after `timeout`.
+absl::Status AwaitView(ClusterControl& control, const OperationEnvironment& environment,
+                       const std::string& what,
+                       const std::function<bool(const ClusterView&)>& holds,
+                       absl::Duration timeout);
+
 // The member that `name` means: its id, a unique start of it (4 digits at least), its shard's id,
 // or "host:port". NOT_FOUND or INVALID_ARGUMENT (several), saying how to see the names.
 absl::StatusOr<slots::NodeInfo> FindMember(const slots::SlotMap& map, const std::string& name);
@@ -74,13 +81,16 @@ absl::StatusOr<slots::NodeInfo> FindMember(const slots::SlotMap& map, const std:
 absl::StatusOr<slots::ShardId> FindShard(const slots::SlotMap& map, const std::string& name);
 // Also FAILED_PRECONDITION if the shard's primary does not serve.
 absl::StatusOr<slots::ShardId> FindServingShard(const ClusterView& view, const std::string& name);
+// Also FAILED_PRECONDITION if the shard is among ShardsToSeparate().
+absl::StatusOr<slots::ShardId> FindReceivingShard(const ClusterView& view, const std::string& name);
 // NOT_FOUND if the view lacks the database. Returns the error of a failed `view`.
 absl::StatusOr<slots::WholeDatabase> FindDatabase(const absl::StatusOr<ClusterView>& view,
                                                   const slots::DatabaseName& name);
 
 // Reports each primary that does not serve, and returns their shards.
 DownShards SkipDownShards(const ClusterView& view, const OperationEnvironment& environment);
-// The same, and also for each primary that lacks a required module unless it is to be `emptied`.
+// The same, and also for each shard that is unfit for more slots, unless it is to be `emptied`. Its
+// primary lacks a required module, or it is among ShardsToSeparate().
 DownShards SkipUnfitShards(const ClusterView& view, const OperationEnvironment& environment,
                            const DownShards& emptied = {});
 

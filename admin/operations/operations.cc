@@ -36,6 +36,13 @@ bool AllHaveCopies(const ClusterView& view) {
   });
 }
 
+// A member names its machine in its report, which the oldest release does not send.
+bool AllPlacesAreKnown(const ClusterView& view) {
+  return std::ranges::all_of(view.nodes, [](const NodeState& node) {
+    return node.report.has_value() || node.older_protocol;
+  });
+}
+
 // A node that was started from the files of another server owns the slots of its keys.
 bool OwnsSlots(const SlotMap& map, const NodeInfo& node) {
   const ShardInfo* const shard = map.FindShard(node.shard);
@@ -75,23 +82,6 @@ void WarnOfAutoBalancer(const ClusterView& view, const OperationEnvironment& env
 
 std::string ToText(const NodeAddress& address) { return JoinHostPort(address.host, address.port); }
 
-absl::Status Operations::WaitUntil(const std::string& what,
-                                   const std::function<bool(const ClusterView&)>& holds,
-                                   absl::Duration timeout) {
-  const absl::Time end = environment_.now() + timeout;
-  for (;;) {
-    const absl::StatusOr<ClusterView> view = control_.View();
-    if (view.ok() && holds(*view)) return absl::OkStatus();
-    if (environment_.cancelled()) return absl::CancelledError("the caller has gone");
-    if (environment_.now() >= end) {
-      return absl::DeadlineExceededError(StrCat(what, " took longer than ",
-                                                absl::FormatDuration(timeout),
-                                                "; slotmesh check shows what is wrong"));
-    }
-    environment_.sleep(kPollEvery);
-  }
-}
-
 // The first node joins alone. The cluster is no bare node after that, so all others come to it.
 absl::Status Operations::JoinAll(const std::vector<NodeAddress>& nodes) {
   for (size_t done = 0; done < nodes.size();) {
@@ -125,6 +115,8 @@ absl::Status Operations::CloseBus() {
 
 absl::StatusOr<Operations::Parts> Operations::DealOut(const std::vector<NodeAddress>& order,
                                                       int replicas) {
+  if (replicas > 0 && !environment_.rehearses)
+    RETURN_IF_ERROR(WaitUntil("the wait for the members' machines", &AllPlacesAreKnown));
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
   Parts parts{.nodes = view->map->data().nodes};
@@ -133,7 +125,7 @@ absl::StatusOr<Operations::Parts> Operations::DealOut(const std::vector<NodeAddr
   const auto place = [&](const NodeInfo& node) -> size_t {
     if (node.id == view->myself || OwnsSlots(*view->map, node)) return 0;
     for (size_t i = 0; i < order.size(); ++i) {
-      if (order[i].port == node.port &&
+      if ((order[i].port == node.port || order[i].port == node.tls_port) &&
           (order[i].host == node.ip || order[i].host == node.hostname))
         return i + 1;
     }
@@ -143,25 +135,23 @@ absl::StatusOr<Operations::Parts> Operations::DealOut(const std::vector<NodeAddr
       parts.nodes.begin(), parts.nodes.end(), [&](const NodeInfo& a, const NodeInfo& b) {
         return std::make_tuple(place(a), a.ip, a.port) < std::make_tuple(place(b), b.ip, b.port);
       });
-  std::vector<Host> hosts;
+  std::vector<Founder> founders;
   std::erase_if(parts.nodes, [](const NodeInfo& node) { return node.arbiter; });
   for (const NodeInfo& node : parts.nodes) {
     const bool has_data =
         OwnsSlots(*view->map, node) || (replicas > 0 && HoldsDatabases(*view, node.id));
-    hosts.push_back({node.ip, node.zone, has_data});
+    founders.push_back({PlaceOf(*view, node), has_data});
   }
-  absl::StatusOr<Placement> placement = PlanPlacement(hosts, replicas);
-  if (!placement.ok()) return placement.status();
-  parts.placement = *std::move(placement);
+  ASSIGN_OR_RETURN(parts.shards, PlanFirstRoles(founders, replicas));
   return parts;
 }
 
 absl::Status Operations::AssignReplicas(const Parts& parts) {
   std::vector<std::pair<slots::NodeId, ShardId>> assignments;
-  for (size_t i = 0; i < parts.nodes.size(); ++i) {
-    const int primary = parts.placement.primary_of[i];
-    if (primary != static_cast<int>(i))
-      assignments.emplace_back(parts.nodes[i].id, parts.nodes[primary].shard);
+  for (const ShardCopies& shard : parts.shards) {
+    for (size_t i = 1; i < shard.members.size(); ++i)
+      assignments.emplace_back(parts.nodes[shard.members[i]].id,
+                               parts.nodes[shard.members[0]].shard);
   }
   return control_.AssignReplicas(assignments, kStepTimeout);
 }
@@ -170,10 +160,11 @@ absl::Status Operations::AssignReplicas(const Parts& parts) {
 absl::Status Operations::AssignEvenly(const Parts& parts) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
-  std::vector<int> primaries = parts.placement.primaries;
+  std::vector<size_t> primaries;
+  for (const ShardCopies& shard : parts.shards) primaries.push_back(shard.members.front());
   std::sort(primaries.begin(), primaries.end());
   std::vector<SlotSet> owned;
-  for (const int primary : primaries) {
+  for (const size_t primary : primaries) {
     const ShardInfo* const shard = view->map->FindShard(parts.nodes[primary].shard);
     owned.push_back(shard == nullptr ? SlotSet() : shard->slots);
   }
@@ -216,7 +207,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
   if (status = CloseBus(); !status.ok()) return status;
   const absl::StatusOr<Parts> parts = DealOut(others, replicas);
   if (!parts.ok()) return parts.status();
-  const size_t primaries = parts->placement.primaries.size();
+  const size_t primaries = parts->shards.size();
   const size_t replicas_made = parts->nodes.size() - primaries;
   if (replicas_made > 0) {
     environment_.Report("replicas", StrCat("making ", replicas_made, " nodes replicas"));
@@ -245,7 +236,7 @@ absl::Status Operations::AssignSlots(const Parts& parts) {
   const absl::StatusOr<ClusterView> before = control_.View();
   if (!before.ok()) return before.status();
   const int owned = before->map->assigned_slots();
-  const size_t primaries = parts.placement.primaries.size();
+  const size_t primaries = parts.shards.size();
   if (owned < slots::kSlotCount) {
     environment_.Report("assign", StrCat("dealing ", slots::kSlotCount - owned, " slots out to ",
                                          primaries, " primaries"));
@@ -275,7 +266,7 @@ absl::Status Operations::Reshard(const std::string& to, int slots,
                                  const std::vector<std::string>& from, bool dry_run) {
   const absl::StatusOr<ClusterView> view = SettledView();
   if (!view.ok()) return view.status();
-  const absl::StatusOr<ShardId> target = FindServingShard(*view, to);
+  const absl::StatusOr<ShardId> target = FindReceivingShard(*view, to);
   if (!target.ok()) return target.status();
   std::vector<ShardId> sources;
   for (const std::string& name : from) {
@@ -290,7 +281,7 @@ absl::Status Operations::Reshard(const std::string& to, int slots,
 
 absl::Status Operations::MoveSlots(const std::string& to, const SlotSet& named) {
   ASSIGN_OR_RETURN(const ClusterView view, SettledView());
-  ASSIGN_OR_RETURN(const ShardId target, FindServingShard(view, to));
+  ASSIGN_OR_RETURN(const ShardId target, FindReceivingShard(view, to));
   ASSIGN_OR_RETURN(const Plan plan, PlanNamedSlots(*view.map, target, named));
   for (const Move& move : plan)
     RETURN_IF_ERROR(CheckServing(view, *view.map->FindShard(move.from)));

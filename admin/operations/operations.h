@@ -21,6 +21,7 @@
 #include "admin/operations/plan_runner.h"
 #include "admin/planning/database_plan.h"
 #include "admin/planning/plan.h"
+#include "admin/planning/role_plan.h"
 #include "admin/view/cluster_control.h"
 
 namespace slotmesh::admin {
@@ -47,6 +48,10 @@ class Operations {
   // is a member already discards keys that no other node has only with `accept_data_loss`.
   absl::Status AddNode(const NodeAddress& node, const std::string& replica_of,
                        bool accept_data_loss = false);
+  // Joins fresh nodes. With `replicas`, they then become missing replicas and new shards.
+  absl::Status AddNodes(const std::vector<NodeAddress>& nodes, std::optional<size_t> replicas);
+  // Separates copies and evens out the primaries, as RoleRunner::Run() does.
+  absl::Status RebalanceRoles(bool allow_fewer_copies);
   // Its shard's slots and databases go to the other shards.
   absl::Status Drain(const std::string& name);
   // Drains it first; replicas that it has go to other shards. With `accept_data_loss` the shard
@@ -77,12 +82,14 @@ class Operations {
 
  private:
   absl::Status JoinAll(const std::vector<NodeAddress>& nodes);
+  // Joins the node to a formed cluster, and waits until it has a role.
+  absl::StatusOr<slots::NodeInfo> Admit(const NodeAddress& node);
   // ClusterControl::CloseBus. A member of an older version causes only a warning.
   absl::Status CloseBus();
   // The members in the order in which they are dealt out, and what each becomes.
   struct Parts {
     std::vector<slots::NodeInfo> nodes;
-    Placement placement;
+    std::vector<ShardCopies> shards;
   };
   absl::StatusOr<Parts> DealOut(const std::vector<NodeAddress>& order, int replicas);
   // True for a primary that has loaded whole databases from a backup. The ledger may not list them
@@ -109,10 +116,11 @@ class Operations {
   absl::StatusOr<ClusterLoad> MeasureLoad(const ClusterView& view);
   // The replicas of a primary that goes become replicas of the others.
   absl::Status DealOutReplicas(const slots::NodeInfo& primary);
-  // Until `holds`, polled, is true of the view; DEADLINE_EXCEEDED with `what` after `timeout`.
   absl::Status WaitUntil(const std::string& what,
                          const std::function<bool(const ClusterView&)>& holds,
-                         absl::Duration timeout = kSettleTimeout);
+                         absl::Duration timeout = kSettleTimeout) {
+    return AwaitView(control_, environment_, what, holds, timeout);
+  }
   absl::Status CancelMoveOf(const ClusterView& view, const slots::WholeDatabase& database);
 
   ClusterControl& control_;

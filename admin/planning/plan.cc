@@ -164,42 +164,6 @@ absl::StatusOr<Plan> Spread(const SlotMap& map, const Account& source, const Dow
   return Settle(std::move(accounts));
 }
 
-// A shard's hosts, the primary first; or a list of primaries.
-using Group = std::vector<int>;
-constexpr int kPlacementPassesMax = 8;
-
-// The SharedRisk of `host` with the other hosts of `group`.
-int CostOf(const std::vector<Host>& hosts, int host, const Group& group) {
-  int cost = 0;
-  for (const int other : group) {
-    if (other != host) cost += SharedRisk(hosts[host], hosts[other]);
-  }
-  return cost;
-}
-
-// Swaps replicas between groups where that makes both together better. True if any was.
-bool SwapReplicas(const std::vector<Host>& hosts, std::vector<Group>* groups) {
-  bool swapped = false;
-  for (Group& a : *groups) {
-    for (Group& b : *groups) {
-      if (&a == &b) continue;
-      for (size_t i = 1; i < a.size(); ++i) {
-        for (size_t j = 1; j < b.size(); ++j) {
-          const int before = CostOf(hosts, a[i], a) + CostOf(hosts, b[j], b);
-          if (before == 0) continue;
-          std::swap(a[i], b[j]);
-          if (CostOf(hosts, a[i], a) + CostOf(hosts, b[j], b) < before) {
-            swapped = true;
-          } else {
-            std::swap(a[i], b[j]);
-          }
-        }
-      }
-    }
-  }
-  return swapped;
-}
-
 absl::Status UnknownShard(const ShardId& shard) {
   return absl::InvalidArgumentError(StrCat("no shard ", shard.ToHex(), " in this cluster"));
 }
@@ -255,58 +219,6 @@ absl::StatusOr<std::vector<SlotSet>> PlanCreateAround(const std::vector<SlotSet>
   }
   CHECK(rest.empty());
   return parts;
-}
-
-int SharedRisk(const Host& a, const Host& b) {
-  return (a.ip == b.ip ? 1000 : 0) + (a.zone == b.zone ? 1 : 0);
-}
-
-absl::StatusOr<Placement> PlanPlacement(const std::vector<Host>& hosts, int replicas) {
-  const int count = static_cast<int>(hosts.size());
-  if (replicas < 0 || count == 0 || count / (replicas + 1) < 1) {
-    return absl::InvalidArgumentError(
-        StrCat(count, " nodes are not enough for a primary with ", replicas, " replicas"));
-  }
-  std::vector<bool> used(hosts.size());
-  const auto take_best = [&](const Group& chosen) {
-    int best = -1;
-    for (int host = 0; host < count; ++host) {
-      if (!used[host] && (best < 0 || CostOf(hosts, host, chosen) < CostOf(hosts, best, chosen)))
-        best = host;
-    }
-    used[best] = true;
-    return best;
-  };
-  Placement placement;
-  const auto primaries = static_cast<size_t>(count / (replicas + 1));
-  for (int host = 0; host < count; ++host) {
-    if (!hosts[host].owns_slots) continue;
-    used[host] = true;
-    placement.primaries.push_back(host);
-  }
-  if (placement.primaries.size() > primaries) {
-    return absl::InvalidArgumentError(
-        StrCat(placement.primaries.size(), " nodes own slots, but ", count, " nodes with ",
-               replicas, " replicas for each primary make only ", primaries,
-               " primaries: add empty nodes, or ask for fewer replicas"));
-  }
-  while (placement.primaries.size() < primaries) {
-    placement.primaries.push_back(take_best(placement.primaries));
-  }
-  // One replica for each primary in turn; what is left over at the end goes round once more.
-  std::vector<Group> groups;
-  for (const int primary : placement.primaries) groups.push_back({primary});
-  for (int left = count - static_cast<int>(groups.size()), i = 0; left > 0; --left, ++i) {
-    Group& group = groups[i % groups.size()];
-    group.push_back(take_best(group));
-  }
-  for (int pass = 0; pass < kPlacementPassesMax && SwapReplicas(hosts, &groups); ++pass) {
-  }
-  placement.primary_of.resize(hosts.size());
-  for (const Group& group : groups) {
-    for (const int member : group) placement.primary_of[member] = group[0];
-  }
-  return placement;
 }
 
 absl::StatusOr<Plan> PlanReshard(const SlotMap& map, const ShardId& to, int count,

@@ -52,26 +52,6 @@ inline constexpr int kShortGapMax = 512;
 absl::StatusOr<std::vector<slots::SlotSet>> PlanCreateAround(
     const std::vector<slots::SlotSet>& owned);
 
-// A machine that is to hold a primary or a replica.
-struct Host {
-  std::string ip;
-  std::string zone;
-  bool owns_slots = false;  // It has data, so it is chosen as a primary before all others.
-};
-// How bad it is for two copies of a shard to be on these hosts. One machine is worse than one zone.
-int SharedRisk(const Host& a, const Host& b);
-
-struct Placement {
-  std::vector<int> primaries;  // Indices into the hosts; primaries spread over machines and zones.
-  std::vector<int>
-      primary_of;  // For each host: its own index, or that of the primary it replicates.
-};
-// Deals hosts out as primaries with `replicas` replicas each, so that a replica stands in another
-// zone, or else on another machine, than its primary and fellow replicas wherever possible.
-// INVALID_ARGUMENT if the hosts are not enough for one primary with its replicas, or if
-// more of them own slots than there are primaries.
-absl::StatusOr<Placement> PlanPlacement(const std::vector<Host>& hosts, int replicas);
-
 // Moves `count` slots to `to`, taken from each shard of `from` (all others, if empty) in proportion
 // to what it owns; from each its highest slots. "All others" excludes `down`. INVALID_ARGUMENT if
 // `to` or a source is no shard, a source is `to`, or the sources own fewer slots.

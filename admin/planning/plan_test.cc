@@ -88,34 +88,6 @@ TEST(PlanCreate, AnyNumberOfPrimariesCoversAllSlotsEvenly) {
   EXPECT_FALSE(PlanCreate(16385).ok());
 }
 
-TEST(PlanPlacement, ReplicasStandOnOtherMachinesThanTheirPrimaries) {
-  const std::vector<Host> hosts = {{"10.0.0.1"}, {"10.0.0.1"}, {"10.0.0.2"},
-                                   {"10.0.0.2"}, {"10.0.0.3"}, {"10.0.0.3"}};
-  const Placement placement = *PlanPlacement(hosts, 1);
-  ASSERT_EQ(placement.primaries.size(), 3u);
-  EXPECT_NE(hosts[placement.primaries[0]].ip, hosts[placement.primaries[1]].ip);
-  EXPECT_NE(hosts[placement.primaries[1]].ip, hosts[placement.primaries[2]].ip);
-  for (int i = 0; i < 6; ++i) {
-    const int primary = placement.primary_of[i];
-    EXPECT_TRUE(primary == i || hosts[i].ip != hosts[primary].ip) << i;
-  }
-}
-
-TEST(PlanPlacement, ZonesCountAmongDifferentMachines) {
-  const std::vector<Host> hosts = {{"a", "z1"}, {"b", "z1"}, {"c", "z2"}, {"d", "z2"}};
-  const Placement placement = *PlanPlacement(hosts, 1);
-  for (int i = 0; i < 4; ++i) {
-    const int primary = placement.primary_of[i];
-    EXPECT_TRUE(primary == i || hosts[i].zone != hosts[primary].zone) << i;
-  }
-}
-
-TEST(PlanPlacement, TooFewNodesAreAnError) {
-  EXPECT_FALSE(PlanPlacement({}, 0).ok());
-  EXPECT_FALSE(PlanPlacement({{"a"}, {"b"}}, 2).ok());
-  EXPECT_EQ(PlanPlacement({{"a"}, {"b"}, {"c"}}, 2)->primaries.size(), 1u);
-}
-
 TEST(PlanReshard, TakesFromAllOthersInProportion) {
   const auto map = TestMap({"0-7999", "8000-11999", "12000-16383"});
   const auto plan = PlanReshard(*map, TestShard(3), 1200, {});

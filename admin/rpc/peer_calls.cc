@@ -107,15 +107,19 @@ absl::StatusOr<Outsider> AskOutsider(bus::Authenticator& auth, const std::string
     if (!node.myself()) continue;
     outsider.info = {.id = slots::NodeId::FromHex(node.id()).value_or(slots::NodeId()),
                      .zone = node.zone(),
-                     .arbiter = RoleOf(node) == NodeRole::kArbiter};
+                     .arbiter = RoleOf(node) == NodeRole::kArbiter,
+                     .labels = {.no_failover = node.no_failover()}};
+    outsider.machine = node.machine();
     outsider.keys = node.keys();
   }
   return outsider;
 }
 
-absl::Status AskToTakeOver(bus::Authenticator& auth, const slots::NodeInfo& replica) {
+absl::Status AskToTakeOver(bus::Authenticator& auth, const slots::NodeInfo& replica,
+                           const std::string& cause) {
   wire::TakeOverRequest request;
   request.set_node(replica.id.ToHex());
+  request.set_cause(cause);
   return Ask<wire::TakeOverReply>(auth, replica, request).status();
 }
 

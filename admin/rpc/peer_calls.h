@@ -32,14 +32,16 @@ absl::StatusOr<bool> AskHasOnlySharedPassword(bus::Authenticator& auth, const st
 absl::Status AskToDetach(bus::Authenticator& auth, const slots::NodeInfo& replica);
 // A node that need not be a member, as it describes itself.
 struct Outsider {
-  slots::NodeInfo info;  // Only its id, zone and `arbiter`.
+  slots::NodeInfo info;  // Only its id, zone, `arbiter` and `no_failover`.
   slots::SlotSet slots;  // All that have an owner in its own cluster.
   uint64_t keys = 0;
+  slots::MachineId machine = 0;  // 0 from an older release.
 };
 absl::StatusOr<Outsider> AskOutsider(bus::Authenticator& auth, const std::string& host,
                                      uint16_t bus_port);
 // Runs Operations::Failover on `replica`, without force. It continues after a timeout.
-absl::Status AskToTakeOver(bus::Authenticator& auth, const slots::NodeInfo& replica);
+absl::Status AskToTakeOver(bus::Authenticator& auth, const slots::NodeInfo& replica,
+                           const std::string& cause);
 
 }  // namespace slotmesh::admin
 

@@ -63,6 +63,8 @@ void AddNode(const ClusterView& view, const NodeInfo& node, wire::ClusterStatus*
   out->set_voter(node.voter);
   out->set_myself(node.id == view.myself);
   out->set_zone(node.zone);
+  out->set_machine(view.machines.Of(node));
+  out->set_no_failover(node.labels.no_failover);
   out->set_hostname(node.hostname);
   if (shard != nullptr) {
     out->set_epoch(shard->epoch);
@@ -74,6 +76,7 @@ void AddNode(const ClusterView& view, const NodeInfo& node, wire::ClusterStatus*
       out->set_primary(shard->primary.ToHex());
       out->set_link(std::string(NameOf(view.LinkOf(node.id))));
       out->set_lag_bytes(view.LagOf(node.id));
+      out->set_lacks_synced_writes(view.LacksSyncedWrites(*shard, node.id));
     }
   }
   AddState(view.StateOf(node.id), out);

@@ -26,6 +26,15 @@ absl::StatusOr<NodeAddress> ReadAddress(const wire::Address& address) {
                      static_cast<uint16_t>(address.bus_port())};
 }
 
+absl::StatusOr<std::vector<NodeAddress>> ReadAddresses(
+    const google::protobuf::RepeatedPtrField<wire::Address>& addresses) {
+  std::vector<NodeAddress> nodes;
+  for (const wire::Address& address : addresses) {
+    ASSIGN_OR_RETURN(nodes.emplace_back(), ReadAddress(address));
+  }
+  return nodes;
+}
+
 NamedWeights ReadWeights(const wire::RebalanceRequest& request) {
   NamedWeights weights;
   for (const wire::Weight& weight : request.weights())
@@ -69,10 +78,7 @@ absl::Status AwaitAllMembers(RunningCall& call) {
 }
 
 absl::Status OnForm(RunningCall& call, const wire::FormRequest& request) {
-  std::vector<NodeAddress> others;
-  for (const wire::Address& address : request.others()) {
-    ASSIGN_OR_RETURN(others.emplace_back(), ReadAddress(address));
-  }
+  ASSIGN_OR_RETURN(const std::vector<NodeAddress> others, ReadAddresses(request.others()));
   return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
     RETURN_IF_ERROR(operations.Form(others, static_cast<int>(request.replicas())));
     // The members of a large cluster get the slots at once, but later maps only after a pause
@@ -85,6 +91,16 @@ absl::Status OnAddNode(RunningCall& call, const wire::AddNodeRequest& request) {
   ASSIGN_OR_RETURN(const NodeAddress node, ReadAddress(request.node()));
   return Operate(call, OnEvictions::kIgnore, [&](Operations& operations) {
     RETURN_IF_ERROR(operations.AddNode(node, request.replica_of(), request.accept_data_loss()));
+    return AwaitAllMembers(call);
+  });
+}
+
+absl::Status OnAddNodes(RunningCall& call, const wire::AddNodesRequest& request) {
+  ASSIGN_OR_RETURN(const std::vector<NodeAddress> nodes, ReadAddresses(request.nodes()));
+  std::optional<size_t> replicas;
+  if (request.has_replicas()) replicas = request.replicas();
+  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
+    RETURN_IF_ERROR(operations.AddNodes(nodes, replicas));
     return AwaitAllMembers(call);
   });
 }
@@ -139,6 +155,14 @@ absl::Status OnRebalanceByLoad(RunningCall& call, const wire::RebalanceByLoadReq
                  by_cpu ? " --by cpu" : " --by memory");
 }
 
+absl::Status OnRebalanceRoles(RunningCall& call, const wire::RebalanceRolesRequest& request) {
+  call.arguments.insert(0, " roles");
+  const auto rebalance = [&](Operations& operations) {
+    return operations.RebalanceRoles(request.allow_fewer_copies());
+  };
+  return Operate(call, OnEvictionsOf(request), rebalance, CauseScope::kLayout, " --roles");
+}
+
 absl::Status OnMoveDatabase(RunningCall& call, const wire::MoveDatabaseRequest& request) {
   return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
     return operations.MoveDatabase(FromWire(request.name()), request.to());
@@ -155,7 +179,8 @@ absl::Status OnFailover(RunningCall& call, const wire::FailoverRequest& request)
 absl::Status OnTakeOver(RunningCall& call, const wire::TakeOverRequest& request,
                         wire::TakeOverReply*) {
   RETURN_IF_ERROR(CheckIsSelf(call, request.node()));
-  const auto cause = call.control().Explain(CauseScope::kFailover, kDeclaredCause, {});
+  const auto cause = call.control().Explain(
+      CauseScope::kFailover, request.cause().empty() ? kDeclaredCause : request.cause(), {});
   Operations operations(call.control(),
                         call.ForOperations(OnEvictions::kIgnore, [](const ProgressReport&) {}));
   return operations.Failover(/*force=*/false, /*accept_data_loss=*/false);
@@ -223,12 +248,14 @@ constexpr AdminMethod kMemberMethods[] = {
     // A node that joins gets the secret and all users.
     {"Form", kAdministratorRights, Typed<OnForm>, "create"},
     {"AddNode", kAdministratorRights, Typed<OnAddNode>, "add-node"},
+    {"AddNodes", kAdministratorRights, Typed<OnAddNodes>, "add-node"},
     {"RemoveNode", "cluster|forget cluster|migrateslots", Typed<OnRemoveNode>, "remove-node"},
     {"Drain", kMoveRights, Typed<OnDrain>, "drain"},
     {"Reshard", kMoveRights, Typed<OnReshard>, "reshard"},
     {"MoveSlots", kMoveRights, Typed<OnMoveSlots>, "reshard"},
     {"Rebalance", kMoveRights, Typed<OnRebalance>, "rebalance"},
     {"RebalanceByLoad", kMoveRights, Typed<OnRebalanceByLoad>, "rebalance"},
+    {"RebalanceRoles", "cluster|replicate cluster|failover", Typed<OnRebalanceRoles>, "rebalance"},
     {"MoveDatabase", kMoveRights, Typed<OnMoveDatabase>, "database move"},
     {"Failover", "cluster|failover", Typed<OnFailover>, "failover"},
     {"AcceptEmpty", kAdministratorRights, Typed<OnAcceptEmpty>, "accept-empty"},
@@ -238,7 +265,7 @@ constexpr AdminMethod kMemberMethods[] = {
     {"CheckRestart", "shutdown cluster|failover", Typed<OnCheckRestart>},
     {"AnnounceStop", "shutdown", Typed<OnAnnounceStop>},
     {"Unblock", kAdministratorRights, Typed<OnUnblock>, "unblock"},
-    // The events of these three have the declared size as their cause.
+    // These three are steps of a declared size or of another change, which their events name.
     {"TakeOver", kAdministratorRights, Typed<OnTakeOver>},
     {"Detach", kAdministratorRights, Typed<OnDetach>},
     {"ScaleDown", kAdministratorRights, Typed<OnScaleDown>},

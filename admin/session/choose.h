@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "admin/rpc/admin.pb.h"
 #include "admin/view/member_name.h"
@@ -18,6 +19,7 @@ uint32_t ClientPort(const wire::Node& node);
 // "127.0.0.1:7000" or "[::1]:7000". The id if no port is known.
 std::string AddressText(const wire::Node& node);
 
+inline bool AnyMember(const wire::Node&) { return true; }
 // True for a primary that owns hash slots or whole databases.
 inline bool OwnsData(const wire::Node& node) {
   return node.slot_count() > 0 || node.database_count() > 0;
@@ -36,9 +38,11 @@ std::vector<const wire::Node*> SortedByAddress(const wire::ClusterStatus& status
 const wire::Node* PrimaryOf(const wire::ClusterStatus& status, const std::string& shard);
 // The id of a replica's primary. Empty for other roles, and if the shard has no primary.
 std::string PrimaryIdOf(const wire::ClusterStatus& status, const wire::Node& node);
-// The online replica of the shard that has most of its data, and the required modules. Null if none
-// has any data.
-const wire::Node* BestReplica(const wire::ClusterStatus& status, const std::string& shard);
+// The online replica that should replace the shard's primary. It has data and the required modules.
+// Preferred, in this order: in sync, linked, without cluster-replica-no-failover, furthest ahead.
+// Null if there is none.
+const wire::Node* BestReplica(const wire::ClusterStatus& status, const std::string& shard,
+                              absl::FunctionRef<bool(const wire::Node&)> is_candidate = AnyMember);
 // Ids of all members, shard by shard, replicas before their primary; those without a shard first.
 std::vector<std::string> RestartOrder(const wire::ClusterStatus& status);
 

@@ -26,12 +26,11 @@
 #include "admin/resp/fan_out.h"
 #include "admin/rpc/client.h"
 #include "admin/rpc/wire_enums.h"
+#include "admin/session/choose.h"
 #include "admin/session/session.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
-
-inline bool AnyMember(const wire::Node&) { return true; }
 
 template <typename Reply>
 struct MemberReply {

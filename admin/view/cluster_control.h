@@ -150,6 +150,13 @@ class ClusterControl {
   // The asked node, a replica, discards its copy and becomes a primary without slots.
   // FAILED_PRECONDITION if its shard has slots and its primary is down.
   virtual absl::Status Detach(absl::Duration /*timeout*/) { return Unimplemented(); }
+  // These two ask any replica for its Detach(), and for a Failover() without force. The failover
+  // continues after DEADLINE_EXCEEDED, and its event has this cause.
+  virtual absl::Status DetachMember(const slots::NodeInfo& /*replica*/) { return Unimplemented(); }
+  virtual absl::Status PromoteMember(const slots::NodeInfo& /*replica*/,
+                                     const std::string& /*cause*/) {
+    return Unimplemented();
+  }
   // The asked node leaves its log under a new id. FAILED_PRECONDITION if it has keys, or knows of
   // a slot that has an owner.
   virtual absl::Status StartOver(absl::Duration /*timeout*/) { return Unimplemented(); }

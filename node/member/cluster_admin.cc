@@ -77,6 +77,12 @@ class Admin : public ClusterAdmin {
   }
   absl::Status Restart() override;
   absl::Status Detach(absl::Duration timeout) override;
+  absl::Status DetachMember(const slots::NodeInfo& replica) override {
+    return admin::AskToDetach(deps_.auth, replica);
+  }
+  absl::Status PromoteMember(const slots::NodeInfo& replica, const std::string& cause) override {
+    return admin::AskToTakeOver(deps_.auth, replica, cause);
+  }
   absl::Status StartOver(absl::Duration timeout) override;
   absl::Status ScaleDown(uint32_t ordinal_limit) override;
   absl::StatusOr<slots::NodeId> AcceptEmpty(bool accept_data_loss, absl::Duration timeout) override;

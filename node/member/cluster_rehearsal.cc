@@ -1,5 +1,6 @@
 // Rehearses changes of members, slots, databases and libraries on a copy of the picture.
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <random>
 #include <set>
@@ -44,7 +45,10 @@ class ClusterRehearsal : public admin::ClusterControl {
     view.databases = copy_.decided->databases;
     view.namespaces = copy_.decided->namespaces;
     view.ok |= view.map->assigned_slots() == slots::kSlotCount;
-    for (const NodeId& id : joined_) view.nodes.push_back({.id = id});
+    for (const auto& [id, machine] : joined_) {
+      view.nodes.push_back({.id = id});
+      view.machines.Set(id, machine);
+    }
     std::ranges::sort(view.nodes, {}, &admin::NodeState::id);
     for (admin::NodeState& state : view.nodes) {
       const slots::ShardInfo* const shard = view.map->ShardOf(state.id);
@@ -66,7 +70,8 @@ class ClusterRehearsal : public admin::ClusterControl {
     info.port = port;
     info.bus_port = bus_port;
     RETURN_IF_ERROR(Commit(ledger::MemberJoined{info, /*boot=*/1}));
-    joined_.insert(info.id);
+    RETURN_IF_ERROR(Commit(ledger::MemberLabelled{{info.id, /*boot=*/1}, info.labels}));
+    joined_[info.id] = outsider.machine;
     would_(StrCat("add ", NameOfMember(info.id), " to the cluster"));
     if (info.arbiter) return absl::OkStatus();
     const ShardId shard = ShardId::Random(random_);
@@ -161,6 +166,21 @@ class ClusterRehearsal : public admin::ClusterControl {
     };
     ASSIGN_OR_RETURN(const ledger::Change change, member_.env.executor.Call<Proposal>(promote));
     return Promote(std::get<ledger::PrimaryChanged>(change));
+  }
+
+  absl::Status DetachMember(const slots::NodeInfo& replica) override {
+    RETURN_IF_ERROR(CopyPicture());
+    would_(StrCat("make ", NameOfMember(replica.id), " a primary without slots"));
+    return Commit(ledger::ShardCreated{ShardId::Random(random_),
+                                       {replica.id, copy_.decided->BootOf(replica.id)}});
+  }
+  // A new replica of the rehearsal is in no in-sync set. The real run waits for that.
+  absl::Status PromoteMember(const slots::NodeInfo& replica, const std::string&) override {
+    RETURN_IF_ERROR(CopyPicture());
+    const slots::ShardInfo* const shard = copy_.map->ShardOf(replica.id);
+    if (shard == nullptr) return absl::AbortedError("the replica has left its shard");
+    return Promote(
+        PromoteWithLoss(*copy_.decided, *shard, {replica.id, copy_.decided->BootOf(replica.id)}));
   }
 
   // The real survey of the survivors cannot be rehearsed.
@@ -328,7 +348,7 @@ class ClusterRehearsal : public admin::ClusterControl {
   const admin::Rehearsal::OnStep would_;
   bool copied_ = false;
   ClusterPicture copy_;
-  std::set<NodeId> joined_;
+  std::map<NodeId, slots::MachineId> joined_;
   std::set<NodeId> new_replicas_;              // Each has a copy at once, if its primary serves.
   std::mt19937_64 random_{~member_.env.seed};  // The node has drawn real ids from the seed itself.
 };

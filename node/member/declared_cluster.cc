@@ -78,8 +78,6 @@ void DeclaredCluster::Run() {
        .sleep = [this](absl::Duration time) { stop_.WaitForNotificationWithTimeout(time); },
        .stopping = [this] { return stop_.HasBeenNotified(); },
        .survey = [this] { return TakeSurvey(); },
-       .detach = [this](const auto& replica) { return admin::AskToDetach(env_.auth, replica); },
-       .promote = [this](const auto& replica) { return admin::AskToTakeOver(env_.auth, replica); },
        .on_activity = env_.on_activity});
   const auto declared = [this] {
     const std::lock_guard<std::mutex> lock(mutex_);

@@ -1,11 +1,29 @@
 #include "admin/cli/change/joiner.h"
 
 #include "admin/cli/change/locked_joiner.h"
+#include "admin/session/choose.h"
 #include "admin/session/session.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
+
+namespace {
+
+absl::StatusOr<wire::Address> EmptyAndLocate(const Invocation& cli, const ClusterClient& cluster,
+                                             const std::string& address, bool accept_data_loss,
+                                             DryRun* rehearsed, std::string* id) {
+  uint64_t keys = 0;
+  const absl::Status ready = PrepareJoiner(address, cli.connect, cluster.status(), accept_data_loss,
+                                           cli.dry_run ? &keys : nullptr);
+  if (!absl::IsUnauthenticated(ready)) RETURN_IF_ERROR(ready);
+  if (keys > 0)
+    rehearsed->steps.push_back(StrCat("remove ", Counted(keys, "key"), " from ", address));
+  return ready.ok() ? LocateForJoin(address, cli.connect, id)
+                    : LocateLockedJoiner(cli, cluster.status(), address, ready, id);
+}
+
+}  // namespace
 
 absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& cluster,
                                    const std::string& address, const wire::Node* replica_of,
@@ -21,18 +39,31 @@ absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& c
     absl::Status tried = DryRun().Rehearse(cluster.entry(), joiner.request);
     if (absl::IsPermissionDenied(tried)) return tried;
   }
-  uint64_t keys = 0;
-  const absl::Status ready = PrepareJoiner(address, cli.connect, cluster.status(), accept_data_loss,
-                                           cli.dry_run ? &keys : nullptr);
-  if (!absl::IsUnauthenticated(ready)) RETURN_IF_ERROR(ready);
-  if (keys > 0)
-    joiner.rehearsed.steps.push_back(StrCat("remove ", Counted(keys, "key"), " from ", address));
-  ASSIGN_OR_RETURN(*joiner.request.mutable_node(),
-                   ready.ok()
-                       ? LocateForJoin(address, cli.connect, &joiner.id)
-                       : LocateLockedJoiner(cli, cluster.status(), address, ready, &joiner.id));
+  ASSIGN_OR_RETURN(
+      *joiner.request.mutable_node(),
+      EmptyAndLocate(cli, cluster, address, accept_data_loss, &joiner.rehearsed, &joiner.id));
   if (cli.dry_run) RETURN_IF_ERROR(joiner.rehearsed.Rehearse(cluster.entry(), joiner.request));
   return joiner;
+}
+
+absl::Status ReadyJoiners(const Invocation& cli, const ClusterClient& cluster,
+                          const std::vector<std::string>& addresses, bool accept_data_loss,
+                          wire::AddNodesRequest* request, DryRun* rehearsed) {
+  // The request names no node yet. Its refusal must come before any node loses its keys.
+  const absl::Status tried = DryRun().Rehearse(cluster.entry(), wire::AddNodesRequest());
+  if (absl::IsUnimplemented(tried))
+    return absl::FailedPreconditionError(
+        "the member runs an older release, which adds only single nodes and knows no --replicas");
+  RETURN_IF_ERROR(tried);
+  const std::vector<const wire::Node*> primaries = cluster.Members(OwnsData);
+  for (const std::string& address : addresses) {
+    if (request->replicas() > 0 && !primaries.empty())
+      RETURN_IF_ERROR(CheckCanReplicate(cluster.entry(), address, *primaries.front(), cli.connect));
+    std::string id;
+    ASSIGN_OR_RETURN(*request->add_nodes(),
+                     EmptyAndLocate(cli, cluster, address, accept_data_loss, rehearsed, &id));
+  }
+  return cli.dry_run ? rehearsed->Rehearse(cluster.entry(), *request) : absl::OkStatus();
 }
 
 }  // namespace slotmesh::admin

@@ -3,6 +3,7 @@
 #define SLOTMESH_ADMIN_CLI_CHANGE_JOINER_H_
 
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "admin/cli/dry_run.h"
@@ -21,6 +22,11 @@ struct Joiner {
 absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& cluster,
                                    const std::string& address, const wire::Node* replica_of,
                                    bool accept_data_loss);
+
+// The same for several nodes, which it adds to *request. *rehearsed gets the steps of a dry run.
+absl::Status ReadyJoiners(const Invocation& cli, const ClusterClient& cluster,
+                          const std::vector<std::string>& addresses, bool accept_data_loss,
+                          wire::AddNodesRequest* request, DryRun* rehearsed);
 
 }  // namespace slotmesh::admin
 

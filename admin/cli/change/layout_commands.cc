@@ -95,22 +95,39 @@ Subcommand CreateCommand() {
 }
 
 struct AddNodeArguments {
-  std::string node;
+  std::vector<std::string> nodes;
+  int replicas = -1;  // Negative if it is not given.
   std::string replica_of;
   bool accept_data_loss = false;
 };
 
+int AddNodes(const Invocation& cli, const ClusterClient& cluster, const AddNodeArguments& args) {
+  if (!args.replica_of.empty())
+    return cli.Fail(absl::InvalidArgumentError("--replica-of takes one new node"));
+  wire::AddNodesRequest request;
+  if (args.replicas >= 0) request.set_replicas(static_cast<uint32_t>(args.replicas));
+  request.set_refuse_evictions(!args.accept_data_loss);
+  DryRun run;
+  const absl::Status ready =
+      ReadyJoiners(cli, cluster, args.nodes, args.accept_data_loss, &request, &run);
+  if (!ready.ok() || cli.dry_run) return run.Show(cli, ready);
+  const int code = RunOrRehearse(cli, cluster.entry(), request);
+  for (const std::string& node : args.nodes) WarnIfOpen(node, cli.connect, cli.environment);
+  return code;
+}
+
 int AddNode(const Invocation& cli, const AddNodeArguments& args) {
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
+  if (args.nodes.size() > 1 || args.replicas >= 0) return AddNodes(cli, *cluster, args);
   absl::StatusOr<const wire::Node*> member = nullptr;
   if (!args.replica_of.empty()) member = cli.FindMember(cluster->status(), args.replica_of);
   if (!member.ok()) return cli.Fail(member.status());
-  const auto joiner = ReadyJoiner(cli, *cluster, args.node, *member, args.accept_data_loss);
+  const auto joiner = ReadyJoiner(cli, *cluster, args.nodes[0], *member, args.accept_data_loss);
   if (!joiner.ok()) return cli.Fail(joiner.status());
   if (cli.dry_run) return joiner->rehearsed.Show(cli);
   const int code = RunOrRehearse(cli, cluster->entry(), joiner->request);
-  WarnIfOpen(args.node, cli.connect, cli.environment);  // The join may change its users.
+  WarnIfOpen(args.nodes[0], cli.connect, cli.environment);  // The join may change its users.
   return code;
 }
 
@@ -118,17 +135,24 @@ Subcommand AddNodeCommand() {
   const auto args = std::make_shared<AddNodeArguments>();
   return {
       .name = "add-node",
-      .summary = "Join a fresh node to the cluster",
+      .summary = "Join fresh nodes to the cluster",
       .examples = {{"Add a primary, which gets its slots from a rebalance", "add-node db4:7000"},
-                   {"Add a replica", "add-node db5:7000 --replica-of db4:7000"}},
+                   {"Add a replica", "add-node db5:7000 --replica-of db4:7000"},
+                   {"Add the nodes of a machine", "add-node db4:7000 db4:7001 --replicas 1"}},
       .options = {{.name = "new",
-                   .value = &args->node,
-                   .help = "HOST:PORT of the new node",
+                   .value = &args->nodes,
+                   .help = "HOST:PORT of each new node",
                    .required = true,
                    .completes = Completes::kAddress},
+                  {.name = "--replicas",
+                   .value = &args->replicas,
+                   .help =
+                       "Give each shard so many replicas on other machines, and build new shards",
+                   .non_negative = true},
                   {.name = "--replica-of",
                    .value = &args->replica_of,
                    .help = "A member of the shard that it becomes a replica of (else: a primary)",
+                   .excludes = "--replicas",
                    .completes = Completes::kMember},
                   {.name = "--accept-data-loss",
                    .value = &args->accept_data_loss,
@@ -216,10 +240,29 @@ struct RebalanceArguments {
   std::string by = "slots";
   std::vector<std::string> weights;  // Each is "NODE=WEIGHT".
   double threshold_percent = -1;     // Negative if it is not given.
+  bool roles = false;
+  bool allow_fewer_copies = false;
   bool yes = false;
 };
 
+int RebalanceRoles(const Invocation& cli, const RebalanceArguments& args) {
+  if (args.by != "slots" || !args.weights.empty() || args.threshold_percent >= 0)
+    return cli.Fail(absl::InvalidArgumentError(
+        "--roles moves no slots, and takes no --by, --weight or --threshold"));
+  const auto cluster = cli.OpenCluster();
+  if (!cluster.ok()) return cli.Fail(cluster.status());
+  wire::RebalanceRolesRequest request;
+  request.set_allow_fewer_copies(args.allow_fewer_copies);
+  request.set_refuse_evictions(!cli.accepts_evictions);
+  return RunDataMove(cli, *cluster,
+                     {.request = request,
+                      .asks = !args.yes && IsInteractive(cli),
+                      .question = "Change these roles?",
+                      .newer_option = "--roles"});
+}
+
 int Rebalance(const Invocation& cli, const RebalanceArguments& args) {
+  if (args.roles) return RebalanceRoles(cli, args);
   // Measured loads vary more than numbers of slots do.
   const double usual_threshold = args.by == "slots" ? 2 : 5;
   wire::RebalanceRequest request;
@@ -266,9 +309,10 @@ Subcommand RebalanceCommand() {
   const auto args = std::make_shared<RebalanceArguments>();
   return {
       .name = "rebalance",
-      .summary = "Even out the shards' slots, memory or CPU time",
+      .summary = "Even out the shards' slots, memory, CPU time or roles",
       .examples = {{"Show the plan that evens out the memory", "rebalance --by memory --dry-run"},
-                   {"Give one node a double share of the slots", "rebalance --weight db4:7000=2"}},
+                   {"Give one node a double share of the slots", "rebalance --weight db4:7000=2"},
+                   {"Spread copies and primaries over the machines", "rebalance --roles"}},
       .options = {{.name = "--by",
                    .value = &args->by,
                    .help = "What to even out. With whole databases, slots also weighs their bytes",
@@ -286,6 +330,13 @@ Subcommand RebalanceCommand() {
                            "memory and cpu)",
                    .value_name = "PERCENT",
                    .range = Option::Range{0, 100}},
+                  {.name = "--roles",
+                   .value = &args->roles,
+                   .help = "Separate each shard's copies, and even out the machines' primaries"},
+                  {.name = "--allow-fewer-copies",
+                   .value = &args->allow_fewer_copies,
+                   .help = "Also if a shard lacks one copy while replicas change places",
+                   .needs = "--roles"},
                   {.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&Rebalance, args),
   };

@@ -10,6 +10,7 @@
 
 #include "admin/declared/layout.h"
 #include "admin/planning/database_plan.h"
+#include "admin/planning/role_layout.h"
 #include "admin/view/cluster_view.h"
 #include "admin/view/testing/test_maps.h"
 #include "gtest/gtest.h"
@@ -29,7 +30,8 @@ class TestCluster {
                          .hostname = StrCat("db-", ordinal, ".test"),
                          .zone = zone,
                          .voter = true});
-    states[id] = {.id = id, .boot = 1, .report = HealthReport{.machine = machine}};
+    states[id] = {.id = id, .boot = 1, .report = HealthReport()};
+    machines.Set(id, machine);
     NewShard(id);
     size_ = std::max(size_, ordinal + 1);
     return id;
@@ -65,7 +67,7 @@ class TestCluster {
 
   ClusterView View() {
     for (slots::ShardInfo& shard : map.shards) shard.in_sync = {shard.primary};
-    ClusterView view{.map = TestMap(map), .ok = true, .databases = databases};
+    ClusterView view{.map = TestMap(map), .machines = machines, .ok = true, .databases = databases};
     for (const auto& [id, state] : states) view.nodes.push_back(state);
     return view;
   }
@@ -111,6 +113,7 @@ class TestCluster {
   LayoutPlanner planner;
   absl::Time now = absl::UnixEpoch();
   slots::SlotMapData map;
+  slots::Machines machines;
   std::map<slots::NodeId, NodeState> states;
   std::vector<slots::WholeDatabase> databases;  // All are empty.
   int moved_slots = 0;
@@ -158,12 +161,18 @@ class TestCluster {
     plan.insert(plan.end(), step.plan.begin(), step.plan.end());
     return plan;
   }
+  static bool GivesSlotsTo(const LayoutStep& step, const std::vector<slots::ShardId>& shards) {
+    return std::ranges::any_of(
+        step.plan, [&](const Move& move) { return std::ranges::count(shards, move.to) > 0; });
+  }
+
   void Apply(const LayoutStep& step) {
     for (const auto& [id, shard] : step.replicas) {
       LeaveShard(id);
       Node(id).shard = shard;
       Shard(shard).replicas.push_back(id);
     }
+    if (!step.plan.empty()) EXPECT_FALSE(GivesSlotsTo(step, ShardsToSeparate(View()))) << step.text;
     for (const Move& move : MovesOf(step)) {
       Shard(move.to).slots |= move.slots;
       if (move.from.is_zero()) continue;
