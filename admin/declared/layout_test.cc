@@ -8,6 +8,7 @@
 
 #include "admin/declared/readiness.h"
 #include "admin/declared/testing/test_cluster.h"
+#include "admin/planning/primary_balance.h"
 #include "admin/view/standing.h"
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
@@ -87,6 +88,7 @@ TEST(Layout, TheShardsOfAFourthMachineGetSlotsOnlyWithACopyElsewhere) {
     ExpectLayout(cluster, 16);
     const RoleLayout layout = RoleLayout::Of(cluster.View());
     for (size_t i = 0; i < layout.shards.size(); ++i) EXPECT_EQ(RiskOf(layout.PlacesOf(i)), 0);
+    EXPECT_TRUE(FindEveningChain(layout).empty());
   }
 }
 

@@ -1,6 +1,7 @@
 #include "admin/declared/member_placement.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -86,7 +87,13 @@ std::optional<LayoutStep> JoinElsewhere(const Declaration& declared, const Roste
 }
 
 // REQUIRES: the spares are enough for one shard.
-LayoutStep GroupSpares(const Declaration& declared, const MemberList& spares) {
+LayoutStep GroupSpares(const Declaration& declared, const Roster& roster) {
+  // The first spares become the primaries, so those on machines with few primaries go first.
+  std::map<slots::MachineId, int> primaries;
+  for (const Group& group : roster.groups()) ++primaries[group.primary->place.machine];
+  MemberList spares = roster.spares();
+  std::ranges::stable_sort(spares, {},
+                           [&](const Member* spare) { return primaries[spare->place.machine]; });
   std::vector<Founder> nodes;
   for (const Member* spare : spares) nodes.push_back({spare->place});
   const auto shards = PlanFirstRoles(nodes, declared.replicas);
@@ -148,7 +155,7 @@ std::optional<LayoutStep> FillShard(const Declaration& declared, const Roster& r
 std::optional<LayoutStep> BuildShards(const Declaration& declared, const Roster& roster) {
   const MemberList& spares = roster.spares();
   if (std::cmp_greater_equal(spares.size(), declared.shard_size())) {
-    return GroupSpares(declared, spares);
+    return GroupSpares(declared, roster);
   }
   int available = static_cast<int>(spares.size());
   for (const Group& group : roster.groups()) available += Surplus(declared, group);

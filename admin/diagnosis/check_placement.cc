@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "admin/diagnosis/check_parts.h"
-#include "admin/diagnosis/shard_health.h"
 #include "admin/planning/primary_balance.h"
 #include "admin/planning/role_plan.h"
 #include "admin/view/ownership_text.h"
@@ -88,12 +87,12 @@ void CheckCopiesApart(const ClusterView& view, const RoleLayout& layout, Finding
   }
 }
 
-// No hand-over is advised while a member is down or takes a copy.
+// No hand-over is advised while a member is down.
 void CheckPrimariesEven(const ClusterView& view, const RoleLayout& layout, Findings* out) {
   const std::vector<slots::NodeInfo>& nodes = view.map->data().nodes;
   const std::vector<HandOverTo> chain = FindEveningChain(layout);
   const auto is_ready = [&](const slots::NodeInfo& node) {
-    return node.arbiter || HasShardData(view, node.id);
+    return node.arbiter || (IsOnline(view, node.id) && view.StateOf(node.id).report.has_value());
   };
   if (chain.empty() || !std::ranges::all_of(nodes, is_ready)) return;
   const auto primaries_beside = [&](size_t member) {

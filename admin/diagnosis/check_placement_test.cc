@@ -15,7 +15,6 @@ TestView OnMachines(const std::string& letters) {
   if (letters.size() > 6) test.AddReplica(7, 1);
   for (int number = 1; number <= static_cast<int>(letters.size()); ++number) {
     test.view.machines.Set(TestNode(number), letters[number - 1]);
-    test.node(number).in_sync = true;
   }
   return test;
 }
@@ -43,7 +42,7 @@ TEST(CheckPlacement, NotesUnevenPrimariesIfAHandOverCanEvenThem) {
   EXPECT_EQ(
       FindingOn(test, kState).cause,
       "the machine of 127.0.0.1:7001 has 2 of the primaries, and that of 127.0.0.1:7004 has 0");
-  test.node(5).in_sync = false;
+  test.node(5).health = NodeHealth::kFailed;
   EXPECT_EQ(FindingOn(test, kState).command, "no finding");
 
   test = OnMachines("aaabbb");

@@ -503,7 +503,7 @@ TEST(Check, CopiesInOnePlaceAreAWarningOnlyIfTheClusterHasAnother) {
   TestView test(/*replicas=*/true);
   for (slots::NodeInfo& node : test.map.nodes) node.zone = "a";
   EXPECT_THAT(Brief(test), IsEmpty());
-  test.map.nodes[3].ip = test.map.nodes[5].ip = "10.0.0.2";
+  test.map.nodes[0].ip = test.map.nodes[5].ip = "10.0.0.2";
   EXPECT_THAT(Brief(test), ElementsAre("warning copies-together"));
   EXPECT_THAT(First(test).cause, HasSubstr("127.0.0.1:7001 and 127.0.0.1:7004 are all copies"));
   test.map.nodes[4].ip = "10.0.0.2";

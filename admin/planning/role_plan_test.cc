@@ -88,7 +88,7 @@ TEST(RolePlan, AFourthMachineGetsNoShardOfItsOwn) {
 }
 
 TEST(RolePlan, MissingReplicasComeBeforeNewShards) {
-  EXPECT_EQ(Arranged("a b ab +c +c", {.replicas = 1}), "ac bc ab");
+  EXPECT_EQ(Arranged("a b ab +c +c", {.replicas = 1}), "ca bc ab");
   EXPECT_EQ(Arranged("ab ba +c", {.replicas = 1}), "abc ba");
   EXPECT_EQ(Arranged("abc bca +d +e", {.replicas = 1}), "abc bca +de");
   EXPECT_EQ(Arranged("ab ba +X +Y", {.replicas = 2}), "abX baY");
@@ -101,7 +101,7 @@ TEST(RolePlan, Safety30AnExchangeNeedsAFreeMemberOrConsent) {
 }
 
 TEST(RolePlan, PrimariesFollowAChainAndAvoidStandbys) {
-  EXPECT_EQ(Arranged("ab ab bc bc ca ac"), "ba ab cb bc ca ac");
+  EXPECT_EQ(Arranged("ab ab bc bc cd cd"), "ba ab cb bc dc cd");
   EXPECT_EQ(Arranged("aB aB aB aB"), "aB aB aB aB");
   EXPECT_EQ(Arranged("ab ab", {.evens_all_primaries = false}), "ab ab");
 }

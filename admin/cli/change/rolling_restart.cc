@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/render.h"
+#include "admin/diagnosis/finding.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "slots/base/status_macros.h"
@@ -63,10 +64,21 @@ class Roll {
       if (absl::Status done = RestartOne(id); !done.ok()) return done;
       restarted_.push_back(id);
     }
+    if (!restarted_.empty()) ReportUnevenPrimaries();
     return restarted_;
   }
 
  private:
+  // The member that has restarted last may not know the others' machines yet.
+  void ReportUnevenPrimaries() const {
+    const wire::ClusterStatus status =
+        environment_.look(restarted_.back()).value_or(wire::ClusterStatus());
+    for (const wire::Finding& finding : status.findings()) {
+      if (ConditionNamed(finding.state()) != ClusterCondition::kPrimariesUneven) continue;
+      environment_.report(absl::StrCat(finding.text(), ". To even them out: ", finding.command()));
+    }
+  }
+
   // Returns the first status without a problem, or the last one after kSettleTime.
   absl::StatusOr<wire::ClusterStatus> SettledStatus() const {
     const absl::Time end = environment_.now() + kSettleTime;
