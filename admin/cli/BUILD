@@ -21,6 +21,8 @@ cc_folder(
         "//admin/rpc",
         "//admin/rpc:admin_proto",
         "//admin/session",
+        "//admin/setup",
+        "//admin/setup:setup_proto",
         "//admin/store",
         "//admin/view",
         "//admin/writer",

@@ -30,7 +30,7 @@ Exit codes:
 
 // The tasks and their subcommands, in the order of the help.
 constexpr std::pair<const char*, const char*> kTasks[] = {
-    {"Setup", "dev create"},
+    {"Setup", "dev init machine create"},
     {"Status", "status check watch nodes slots events logs"},
     {"Performance", "top load keys slowlog clients"},
     {"Scaling", "add-node rebalance reshard drain remove-node"},
@@ -72,12 +72,13 @@ void AcceptYes(Subcommand* command) {
 std::vector<Subcommand> AllCommands(const CliEnvironment& environment) {
   std::vector<Subcommand> all;
   for (const std::vector<Subcommand>& group :
-       {ViewCommands(),     LoadCommands(),       KeysCommands(),      ActivityCommands(),
-        EventsCommands(),   LayoutCommands(),     MemberCommands(),    DatabaseCommands(),
-        RecoveryCommands(), PodCommands(),        CallCommands(),      ImportCommands(),
-        BackupCommands(),   RestoreCommands(),    FunctionsCommands(), ModulesCommands(),
-        UsersCommands(),    ConfigCommands(),     SecretCommands(),    DevCommands(environment),
-        FileCommands(),     CompletionCommands(), HelpCommands()}) {
+       {ViewCommands(),     LoadCommands(),    KeysCommands(),      ActivityCommands(),
+        EventsCommands(),   LayoutCommands(),  MemberCommands(),    DatabaseCommands(),
+        RecoveryCommands(), PodCommands(),     CallCommands(),      ImportCommands(),
+        BackupCommands(),   RestoreCommands(), FunctionsCommands(), ModulesCommands(),
+        UsersCommands(),    ConfigCommands(),  SecretCommands(),    DevCommands(environment),
+        InitCommands(),     MachineCommands(), FileCommands(),      CompletionCommands(),
+        HelpCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   for (Subcommand& command : all) AcceptYes(&command);

@@ -35,6 +35,8 @@ std::vector<Subcommand> UsersCommands();
 std::vector<Subcommand> ConfigCommands();
 std::vector<Subcommand> SecretCommands();
 std::vector<Subcommand> DevCommands(const CliEnvironment& environment);
+std::vector<Subcommand> InitCommands();
+std::vector<Subcommand> MachineCommands();
 std::vector<Subcommand> FileCommands();
 std::vector<Subcommand> CompletionCommands();
 std::vector<Subcommand> HelpCommands();

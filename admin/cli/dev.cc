@@ -14,6 +14,7 @@
 #include "admin/session/advice.h"
 #include "admin/session/process.h"
 #include "admin/session/session.h"
+#include "admin/setup/ports.h"
 #include "slots/base/host_port.h"
 #include "slots/base/strings.h"
 
@@ -22,8 +23,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
+using setup::kSinglePortOffset;
+
 constexpr char kHost[] = "127.0.0.1";
-constexpr int kSinglePortOffset = 20000;
 constexpr int kHttpOffset = 30000;
 constexpr int kPortMax = 65535 - kHttpOffset;
 constexpr int kPrimariesMax = 100;
@@ -261,7 +263,8 @@ void PrintNextSteps(const std::vector<DevNode>& nodes, const std::string& shape,
                     const fs::path& directory, const DevOptions& options,
                     const CliEnvironment& environment) {
   const int port = nodes[0].port;
-  const std::string node = port == 7000 ? "" : absl::StrCat(" --node ", kHost, ":", port);
+  const std::string node =
+      port == setup::kDefaultPort ? "" : absl::StrCat(" --node ", kHost, ":", port);
   const std::string dir =
       options.directory.empty() ? "" : absl::StrCat(" --dir ", directory.string());
   std::vector<std::string> addresses;

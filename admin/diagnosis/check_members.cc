@@ -151,6 +151,9 @@ void CheckDatabaseLimits(const ClusterView& view, const NodeId& id, const Health
 
 void CheckCertificate(const ClusterView& view, const NodeId& id, const HealthReport& report,
                       Findings* out) {
+  constexpr char kWithBundles[] =
+      "If the cluster has bundles, run slotmesh init NAME --renew, and slotmesh machine up with "
+      "each new bundle. ";
   const absl::Time expiry = absl::FromUnixSeconds(report.certificate_expiry_seconds);
   if (report.certificate_expiry_seconds == 0 || expiry - view.now > kCertificateNotice) return;
   const std::string subject = StrCat("a TLS certificate of ", Address(view, id));
@@ -161,16 +164,20 @@ void CheckCertificate(const ClusterView& view, const NodeId& id, const HealthRep
                     .node = id,
                     .cause = StrCat(subject, " expired on ", date),
                     .consequence = "New TLS connections to it fail. Open connections continue.",
-                    .advice = "Replace its certificate files. It loads them within seconds."});
+                    .advice = StrCat(
+                        kWithBundles,
+                        "Otherwise replace its certificate files. It loads them within seconds.")});
     return;
   }
-  out->push_back({.severity = Severity::kWarning,
-                  .state = State::kCertificateExpiring,
-                  .node = id,
-                  .cause = StrCat(subject, " expires on ", date),
-                  .consequence = "From then on, new TLS connections to it will fail.",
-                  .advice = "Replace its certificate files, and let it check for new ones",
-                  .command = Call(view, id, "CONFIG SET tls-auto-reload-interval 60")});
+  out->push_back(
+      {.severity = Severity::kWarning,
+       .state = State::kCertificateExpiring,
+       .node = id,
+       .cause = StrCat(subject, " expires on ", date),
+       .consequence = "From then on, new TLS connections to it will fail.",
+       .advice = StrCat(kWithBundles,
+                        "Otherwise replace its certificate files, and let it check for new ones"),
+       .command = Call(view, id, "CONFIG SET tls-auto-reload-interval 60")});
 }
 
 // The median clock is taken to be right, so the asked node can be the one that is wrong.

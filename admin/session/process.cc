@@ -1,8 +1,10 @@
 #include "admin/session/process.h"
 
 #include <fcntl.h>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -15,10 +17,13 @@
 #include <iterator>
 #include <set>
 
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -33,13 +38,49 @@ namespace {
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
   const int null_fd = open("/dev/null", O_RDONLY);
-  if (chdir(directory) == 0 && dup2(null_fd, 0) >= 0 && dup2(log_fd, 1) >= 0 &&
+  if (setregid(getegid(), getegid()) == 0 && setreuid(geteuid(), geteuid()) == 0 &&
+      chdir(directory) == 0 && dup2(null_fd, 0) >= 0 && dup2(log_fd, 1) >= 0 &&
       dup2(log_fd, 2) >= 0) {
     execv(binary, arguments);
   }
   const int error = errno;
   (void)!write(report_fd, &error, sizeof(error));
   _exit(127);
+}
+
+absl::StatusOr<pid_t> Spawn(const std::string& binary, const std::vector<std::string>& arguments,
+                            const std::string& directory, int log_fd, Lifespan lifespan) {
+  std::vector<char*> argv = {const_cast<char*>(binary.c_str())};
+  for (const std::string& argument : arguments) argv.push_back(const_cast<char*>(argument.c_str()));
+  argv.push_back(nullptr);
+  int report[2];
+  if (pipe2(report, O_CLOEXEC) != 0) {
+    return absl::UnavailableError(std::strerror(errno));
+  }
+  const pid_t pid = fork();
+  if (pid == 0)
+    RunChild(binary.c_str(), argv.data(), directory.c_str(), log_fd, report[1], lifespan);
+  int error = pid < 0 ? errno : 0;
+  close(report[1]);
+  if (pid > 0 && read(report[0], &error, sizeof(error)) == sizeof(error)) waitpid(pid, nullptr, 0);
+  close(report[0]);
+  if (error == 0) return pid;
+  return absl::UnavailableError(absl::StrCat("cannot start ", binary, ": ", std::strerror(error)));
+}
+
+// Returns the errno of a trial to bind a TCP socket, or 0.
+int TryToBind(const std::string& address, int port) {
+  const addrinfo hints{.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
+  addrinfo* found = nullptr;
+  if (getaddrinfo(address.c_str(), absl::StrCat(port).c_str(), &hints, &found) != 0) return EINVAL;
+  const absl::Cleanup releaser = [found] { freeaddrinfo(found); };
+  const int fd = socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (fd < 0) return errno;
+  const int on = 1;  // As the node does, which may reuse the port of connections that have closed.
+  setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
+  const int error = bind(fd, found->ai_addr, found->ai_addrlen) == 0 ? 0 : errno;
+  close(fd);
+  return error;
 }
 
 }  // namespace
@@ -53,24 +94,23 @@ absl::StatusOr<pid_t> StartDaemon(const std::string& binary,
     return absl::UnavailableError(
         absl::StrCat("cannot write ", log_path, ": ", std::strerror(errno)));
   }
-  std::vector<char*> argv = {const_cast<char*>(binary.c_str())};
-  for (const std::string& argument : arguments) argv.push_back(const_cast<char*>(argument.c_str()));
-  argv.push_back(nullptr);
-  int report[2];
-  if (pipe2(report, O_CLOEXEC) != 0) {
-    close(log_fd);
-    return absl::UnavailableError(std::strerror(errno));
+  const absl::Cleanup closer = [log_fd] { close(log_fd); };
+  return Spawn(binary, arguments, directory, log_fd, lifespan);
+}
+
+absl::Status RunProgram(const std::string& binary, const std::vector<std::string>& arguments) {
+  constexpr size_t kOutputBytesMax = 4096;
+  const int output_fd = memfd_create("output", MFD_CLOEXEC);
+  if (output_fd < 0) return absl::UnavailableError(std::strerror(errno));
+  const absl::Cleanup closer = [output_fd] { close(output_fd); };
+  ASSIGN_OR_RETURN(const pid_t pid, Spawn(binary, arguments, "/", output_fd, Lifespan::kOwn));
+  int ending = -1;
+  while (waitpid(pid, &ending, 0) < 0 && errno == EINTR) {
   }
-  const pid_t pid = fork();
-  if (pid == 0)
-    RunChild(binary.c_str(), argv.data(), directory.c_str(), log_fd, report[1], lifespan);
-  int error = pid < 0 ? errno : 0;
-  close(log_fd);
-  close(report[1]);
-  if (pid > 0 && read(report[0], &error, sizeof(error)) == sizeof(error)) waitpid(pid, nullptr, 0);
-  close(report[0]);
-  if (error == 0) return pid;
-  return absl::UnavailableError(absl::StrCat("cannot start ", binary, ": ", std::strerror(error)));
+  if (ending == 0) return absl::OkStatus();
+  std::string output(kOutputBytesMax, '\0');
+  output.resize(std::max<ssize_t>(0, pread(output_fd, output.data(), output.size(), 0)));
+  return absl::FailedPreconditionError(absl::StripAsciiWhitespace(output));
 }
 
 std::optional<pid_t> FindDaemon(const std::string& pid_path, const std::string& directory) {
@@ -79,12 +119,8 @@ std::optional<pid_t> FindDaemon(const std::string& pid_path, const std::string& 
   if (!(file >> pid) || pid <= 1 || !IsRunning(pid)) return std::nullopt;
   std::ifstream command(absl::StrCat("/proc/", pid, "/cmdline"), std::ios::binary);
   const std::string text{std::istreambuf_iterator<char>(command), std::istreambuf_iterator<char>()};
-  // StartDaemon may return while exec has not set up the new arguments yet.
-  std::error_code ignored;
-  if (text.empty() &&
-      std::filesystem::equivalent(absl::StrCat("/proc/", pid, "/cwd"), directory, ignored)) {
-    return pid;
-  }
+  // A node replaces its arguments by a title. StartDaemon may also return before exec has set them.
+  if (WorksIn(pid, directory)) return pid;
   for (const std::string& argument : std::vector<std::string>(absl::StrSplit(text, '\0'))) {
     if (argument == directory) return pid;
   }
@@ -98,6 +134,11 @@ absl::Status WritePidFile(const std::string& pid_path, pid_t pid) {
   return file ? absl::OkStatus() : absl::UnavailableError(absl::StrCat("cannot write ", pid_path));
 }
 
+bool WorksIn(pid_t pid, const std::string& directory) {
+  std::error_code ignored;
+  return std::filesystem::equivalent(absl::StrCat("/proc/", pid, "/cwd"), directory, ignored);
+}
+
 bool IsRunning(pid_t pid) {
   waitpid(pid, nullptr, WNOHANG);
   return kill(pid, 0) == 0 || errno == EPERM;
@@ -106,20 +147,11 @@ bool IsRunning(pid_t pid) {
 void Terminate(pid_t pid) { kill(pid, SIGTERM); }
 void Kill(pid_t pid) { kill(pid, SIGKILL); }
 
-bool IsPortTaken(int port) {
-  const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (fd < 0) return false;
-  const int on = 1;  // As the node does, which may reuse the port of connections that have closed.
-  setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-  sockaddr_in address{};
-  address.sin_family = AF_INET;
-  address.sin_port = htons(static_cast<uint16_t>(port));
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-  const bool taken =
-      bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof(address)) != 0 && errno == EADDRINUSE;
-  close(fd);
-  return taken;
+bool IsPortTaken(int port, const std::string& address) {
+  return TryToBind(address, port) == EADDRINUSE;
 }
+
+bool IsOwnAddress(const std::string& address) { return TryToBind(address, /*port=*/0) == 0; }
 
 // proc(5) describes the table of sockets.
 std::optional<bool> ListensOn(pid_t pid, int port) {

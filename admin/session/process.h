@@ -22,24 +22,32 @@ enum class Lifespan : uint8_t {
 
 // Starts `binary` in a session of its own, with `directory` as its working directory and its output
 // added to `log_path`. REQUIRES: no threads have been started yet that the child would miss; it
-// only execs.
+// only execs. The process has the caller's effective user and group, and no other.
 absl::StatusOr<pid_t> StartDaemon(const std::string& binary,
                                   const std::vector<std::string>& arguments,
                                   const std::string& directory, const std::string& log_path,
                                   Lifespan lifespan = Lifespan::kOwn);
 
-// The process that `pid_path` names, if it runs and has `directory` among its arguments (a pid file
-// may be stale and its number taken by somebody else).
+// Runs a program to its end, as StartDaemon() starts one. FAILED_PRECONDITION has its output if it
+// does not exit with 0.
+absl::Status RunProgram(const std::string& binary, const std::vector<std::string>& arguments);
+
+// The process that `pid_path` names, if it runs and has `directory` among its arguments or works in
+// it. A pid file may be stale, and its number taken by another process.
 std::optional<pid_t> FindDaemon(const std::string& pid_path, const std::string& directory);
 absl::Status WritePidFile(const std::string& pid_path, pid_t pid);
 
+// True if the process runs with this working directory. False for one that awaits its parent.
+bool WorksIn(pid_t pid, const std::string& directory);
 // True if it runs; takes note of a child that has ended.
 bool IsRunning(pid_t pid);
 void Terminate(pid_t pid);
 void Kill(pid_t pid);
 
-// True if another socket has this TCP port on 127.0.0.1.
-bool IsPortTaken(int port);
+// True if another socket has this TCP port at this IP address.
+bool IsPortTaken(int port, const std::string& address = "127.0.0.1");
+// True if this machine can listen at this IP address.
+bool IsOwnAddress(const std::string& address);
 // True if this very process accepts TCP connections on that port of 127.0.0.1. Absent if /proc does
 // not show its sockets.
 std::optional<bool> ListensOn(pid_t pid, int port);

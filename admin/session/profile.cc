@@ -25,9 +25,9 @@ namespace {
 
 constexpr std::array kProfileOptions = {"node",    "user",        "password", "password-file",
                                         "secret",  "secret-file", "tls",      "tls-cert",
-                                        "tls-key", "tls-ca"};
-constexpr std::array kProfilePaths = {"password-file", "secret-file", "tls-cert", "tls-key",
-                                      "tls-ca"};
+                                        "tls-key", "tls-ca",      "folder"};
+constexpr std::array kProfilePaths = {"password-file", "secret-file", "tls-cert",
+                                      "tls-key",       "tls-ca",      "folder"};
 
 absl::Status Unusable(std::string_view what, const std::string& path, const absl::Status& cause) {
   return absl::InvalidArgumentError(
@@ -38,22 +38,6 @@ std::filesystem::path ProfileFolder(const CliEnvironment& environment) {
   const std::filesystem::path home = environment.getenv("HOME").value_or("");
   const std::filesystem::path folder = environment.getenv("XDG_CONFIG_HOME").value_or("");
   return (folder.empty() ? home / ".config" : folder) / "slotmesh";
-}
-
-absl::StatusOr<OptionValues> ReadProfile(const std::string& name,
-                                         const CliEnvironment& environment) {
-  if (name.empty()) return OptionValues();
-  const std::filesystem::path home = environment.getenv("HOME").value_or("");
-  const std::filesystem::path path = ProfileFolder(environment) / (name + ".conf");
-  const absl::StatusOr<std::string> text = ReadSmallFile(path);
-  absl::StatusOr<OptionValues> values = text.ok() ? ParseProfile(*text) : text.status();
-  if (!values.ok()) return Unusable("profile", path, values.status());
-  for (const char* option : kProfilePaths) {
-    std::string& file = (*values)[option];
-    if (file.empty()) continue;
-    file = file.starts_with("~/") ? home / file.substr(2) : path.parent_path() / file;
-  }
-  return values;
 }
 
 OptionValues ReadVariables(const CliEnvironment& environment) {
@@ -83,7 +67,8 @@ void FillOptions(OptionValues values, ConnectOptions* options) {
   for (const auto& [name, value] :
        {std::pair("user", &options->login.user),
         std::pair("tls-cert", &options->tls_certificate_file),
-        std::pair("tls-key", &options->tls_key_file), std::pair("tls-ca", &options->tls_ca_file)}) {
+        std::pair("tls-key", &options->tls_key_file), std::pair("tls-ca", &options->tls_ca_file),
+        std::pair("folder", &options->cluster_folder)}) {
     if (value->empty()) *value = values[name];
   }
 }
@@ -137,6 +122,26 @@ std::vector<std::string> ProfileNames(const CliEnvironment& environment) {
     if (file.path().extension() == ".conf") names.push_back(file.path().stem());
   }
   return names;
+}
+
+std::string ProfilePath(const std::string& name, const CliEnvironment& environment) {
+  return ProfileFolder(environment) / (name + ".conf");
+}
+
+absl::StatusOr<OptionValues> ReadProfile(const std::string& name,
+                                         const CliEnvironment& environment) {
+  if (name.empty()) return OptionValues();
+  const std::filesystem::path home = environment.getenv("HOME").value_or("");
+  const std::filesystem::path path = ProfilePath(name, environment);
+  const absl::StatusOr<std::string> text = ReadSmallFile(path);
+  absl::StatusOr<OptionValues> values = text.ok() ? ParseProfile(*text) : text.status();
+  if (!values.ok()) return Unusable("profile", path, values.status());
+  for (const char* option : kProfilePaths) {
+    std::string& file = (*values)[option];
+    if (file.empty()) continue;
+    file = file.starts_with("~/") ? home / file.substr(2) : path.parent_path() / file;
+  }
+  return values;
 }
 
 absl::Status CompleteOptions(const std::string& profile, const CliEnvironment& environment,

@@ -24,6 +24,10 @@ using OptionValues = std::map<std::string, std::string>;  // By name, without th
 absl::StatusOr<OptionValues> ParseProfile(std::string_view text);
 
 std::vector<std::string> ProfileNames(const CliEnvironment& environment);
+std::string ProfilePath(const std::string& name, const CliEnvironment& environment);
+// Returns the values with absolute paths. An empty name has none.
+absl::StatusOr<OptionValues> ReadProfile(const std::string& name,
+                                         const CliEnvironment& environment);
 
 // Completes *options, and reads the password file. The profile of --profile, which is `profile`,
 // wins over the variables. They win over the profile of SLOTMESH_PROFILE.

@@ -30,7 +30,8 @@ struct ConnectOptions {
   std::string tls_certificate_file;
   std::string tls_key_file;
   std::string tls_ca_file;
-  bool tls = false;  // Clients, too, speak TLS with the node.
+  std::string cluster_folder;  // From a profile that `slotmesh init` has written.
+  bool tls = false;            // Clients, too, speak TLS with the node.
   // ChooseNode() tests each of several addresses within the subcommand's own rights.
   LayoutRights rights = LayoutRights::kOperator;
   std::string subcommand;  // Such as "users set", for the events of its changes.

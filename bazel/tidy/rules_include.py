@@ -102,10 +102,12 @@ LAYERS = (
     "admin/session",
     "admin/restore",
     "admin/backup",
+    "admin/setup",
     "admin/cli/syntax",
     "admin/cli",
     "admin/cli/view",
     "admin/cli/change",
+    "admin/cli/setup",
     "admin/cli/import",
     "admin/cli/backup",
     "admin/cli/load",
@@ -119,7 +121,8 @@ _WHERE = "see bazel/tidy/rules_include.py"
 # (what, headers, folders that may include them; a folder covers those below it)
 _LIBRARIES = (
     ("gRPC and Protobuf", r"grpc|grpcpp/|google/protobuf|.*\.pb\.h$",
-     ("gossip/bus", "admin/load", "admin/rpc", "admin/service", "admin/session", "admin/cli")),
+     ("gossip/bus", "admin/load", "admin/rpc", "admin/service", "admin/session", "admin/setup",
+      "admin/cli")),
     ("Asio and Beast", r"boost/(?:asio|beast)|asio",
      ("*/net", "node/cluster/driver", "admin/http", "node/member", "node/app")),
     ("prometheus-cpp", r"prometheus/", ("admin/monitoring",)),

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "admin/cli/change/data_move.h"
+#include "admin/cli/change/inventory_nodes.h"
 #include "admin/cli/change/joiner.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/dry_run.h"
@@ -42,7 +43,7 @@ void AwaitFounders(const Invocation& cli, const std::vector<HostPort>& founders,
   cli.environment.err(absl::StrJoin(FanOut(founders, await), ""));
 }
 
-int Create(const Invocation& cli, const CreateArguments& args) {
+int FormCluster(const Invocation& cli, const CreateArguments& args) {
   const ConnectOptions connect = ForNewcomer(cli.connect);
   std::vector<HostPort> founders;
   for (const std::string& node : args.nodes) {
@@ -73,6 +74,21 @@ int Create(const Invocation& cli, const CreateArguments& args) {
   return code;
 }
 
+int Create(const Invocation& cli, const CreateArguments& args) {
+  if (!args.nodes.empty()) return FormCluster(cli, args);
+  const auto nodes = NodesOfProfile(cli);
+  if (!nodes.ok()) return cli.Fail(nodes.status());
+  const int code = FormCluster(cli, {.nodes = *nodes, .replicas = args.replicas});
+  if (code != kExitOk || cli.dry_run || cli.connect.cluster_folder.empty()) return code;
+  const auto cluster = cli.OpenCluster();
+  const absl::Status concluded =
+      cluster.ok() ? ConcludeForming(cli, cluster->status(), args.replicas) : cluster.status();
+  if (!concluded.ok())
+    cli.environment.err(
+        absl::StrCat("slotmesh: warning: the cluster is formed, but ", concluded.message(), "\n"));
+  return kExitOk;
+}
+
 Subcommand CreateCommand() {
   const auto args = std::make_shared<CreateArguments>();
   return {
@@ -80,11 +96,12 @@ Subcommand CreateCommand() {
       .summary = "Form a cluster of fresh nodes, of which one may have data",
       .examples = {{"Form three shards", "create db1:7000 db2:7000 db3:7000"},
                    {"Give each shard a replica",
-                    "create a:7000 b:7000 c:7000 d:7000 e:7000 f:7000 --replicas 1"}},
+                    "create a:7000 b:7000 c:7000 d:7000 e:7000 f:7000 --replicas 1"},
+                   {"Form the cluster that init has prepared",
+                    "create --profile prod --replicas 1"}},
       .options = {{.name = "nodes",
                    .value = &args->nodes,
-                   .help = "HOST:PORT of each node",
-                   .required = true,
+                   .help = "HOST:PORT of each node (default: those of the profile)",
                    .completes = Completes::kAddress},
                   {.name = "--replicas",
                    .value = &args->replicas,

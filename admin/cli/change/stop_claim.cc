@@ -37,9 +37,10 @@ class OwnReports {
     if (std::string away = WhyAway(node); !away.empty()) return away;
     const wire::ClusterStatus& status = by_id_.at(node.id());
     const wire::Node& own = *FindById(status, node.id());
-    // A primary can hand over only to a connected replica.
-    const bool copies =
-        IsPrimary(leaver) ? LinkOf(own) == LinkState::kUp : own.replication_offset() > 0;
+    // A primary can hand over only to a connected replica that has all synced writes.
+    const bool copies = IsPrimary(leaver)
+                            ? LinkOf(own) == LinkState::kUp && !own.lacks_synced_writes()
+                            : own.replication_offset() > 0;
     const bool has_data = IsPrimary(own) ? !LacksData(status, own) : copies;
     if (has_data && !status.remembered()) return "";
     return StrCat(AddressText(node), " does not have the current data yet");
@@ -58,52 +59,88 @@ class OwnReports {
   std::map<std::string, wire::ClusterStatus> by_id_;
 };
 
-std::string WhyLastCopy(const wire::ClusterStatus& status, const wire::Node& member,
-                        const OwnReports& reports) {
+bool ShardHasData(const wire::ClusterStatus& status, const wire::Node& member) {
   const wire::Node* const primary = PrimaryOf(status, member.shard());
-  const bool has_copy = IsPrimary(member) || member.replication_offset() > 0;
-  if (primary == nullptr || !OwnsData(*primary) || !has_copy) return "";
-  std::vector<std::string> reasons;
-  for (const wire::Node& node : status.nodes()) {
-    if (node.shard() != member.shard() || node.id() == member.id()) continue;
-    reasons.push_back(reports.WhyNoStandIn(node, member));
-    if (reasons.back().empty()) return "";
-  }
-  if (reasons.empty()) return "";  // No wait gives the shard another member.
-  return StrCat(AddressText(member),
-                " has the last copy of its shard: ", absl::StrJoin(reasons, ", "));
+  return primary != nullptr && OwnsData(*primary);
 }
 
-std::string WhyNeededForMajority(const wire::ClusterStatus& status, const wire::Node& member,
-                                 const OwnReports& reports) {
-  size_t voters = 0;
-  std::vector<std::string> reasons;
+std::vector<const wire::Node*> StayingInShard(const wire::ClusterStatus& status,
+                                              const wire::Node& member,
+                                              const StoppingMembers& stopping) {
+  std::vector<const wire::Node*> staying;
   for (const wire::Node& node : status.nodes()) {
-    if (!node.voter()) continue;
-    ++voters;
-    const std::string away = node.id() == member.id() ? "" : reports.WhyAway(node);
-    if (!away.empty()) reasons.push_back(away);
+    if (node.shard() == member.shard() && !stopping.Has(node)) staying.push_back(&node);
   }
-  // No wait helps a cluster that can spare no voter at all.
-  const size_t spare = (voters - 1) / 2;
-  if (!member.voter() || spare == 0 || reasons.size() < spare) return "";
-  return StrCat("the majority of the ", voters, " voters needs ", AddressText(member), ": ",
+  return staying;
+}
+
+struct Votes {
+  Votes(const wire::ClusterStatus& status, const StoppingMembers& members)
+      : all(std::ranges::count_if(status.nodes(), &wire::Node::voter)) {
+    for (const wire::Node* const member : members.members) {
+      if (member->voter()) stopping.push_back(AddressText(*member));
+    }
+  }
+
+  bool HaveMajorityWithout(size_t others) const { return 2 * (stopping.size() + others) < all; }
+  std::string Need() const {
+    return StrCat("the majority of the ", all, " voters needs ", ListOfNames(stopping));
+  }
+
+  size_t all;
+  std::vector<std::string> stopping;
+};
+
+std::string WhyLastCopy(const wire::ClusterStatus& status, const wire::Node& member,
+                        const StoppingMembers& stopping, const OwnReports& reports) {
+  const bool has_copy = IsPrimary(member) || member.replication_offset() > 0;
+  const std::vector<const wire::Node*> staying = StayingInShard(status, member, stopping);
+  // No wait gives the shard another member.
+  if (!has_copy || !ShardHasData(status, member) || staying.size() < stopping.copies_needed)
+    return "";
+  std::vector<std::string> reasons;
+  for (const wire::Node* const node : staying) {
+    if (std::string why = reports.WhyNoStandIn(*node, member); !why.empty()) reasons.push_back(why);
+  }
+  if (staying.size() - reasons.size() >= stopping.copies_needed) return "";
+  return StrCat(AddressText(member),
+                reasons.size() == staying.size() ? " has the last copy of its shard: "
+                                                 : " has a copy that writes need: ",
                 absl::StrJoin(reasons, ", "));
 }
 
-std::string ObstacleToStop(const wire::ClusterStatus& status, const wire::Node& member,
+std::string WhyNeededForMajority(const wire::ClusterStatus& status, const StoppingMembers& stopping,
+                                 const OwnReports& reports) {
+  const Votes votes(status, stopping);
+  // No wait helps a cluster that cannot spare these voters at all.
+  if (votes.stopping.empty() || !votes.HaveMajorityWithout(0)) return "";
+  std::vector<std::string> reasons;
+  for (const wire::Node& node : status.nodes()) {
+    const std::string away = node.voter() && !stopping.Has(node) ? reports.WhyAway(node) : "";
+    if (!away.empty()) reasons.push_back(away);
+  }
+  if (votes.HaveMajorityWithout(reasons.size())) return "";
+  return StrCat(votes.Need(), ": ", absl::StrJoin(reasons, ", "));
+}
+
+std::string ObstacleToStop(const wire::ClusterStatus& status, const StoppingMembers& stopping,
                            const StopClaimEnvironment& environment) {
   // A member that has not reached a majority since its start serves nothing, and a restart with
   // other settings may be the cure.
   if (status.remembered()) return "";
   wire::ClusterStatus concerned;
   for (const wire::Node& node : status.nodes()) {
-    const bool matters = node.shard() == member.shard() || (node.voter() && member.voter());
-    if (matters && node.id() != member.id()) *concerned.add_nodes() = node;
+    const auto depends_on_it = [&](const wire::Node* member) {
+      return node.shard() == member->shard() || (node.voter() && member->voter());
+    };
+    if (!stopping.Has(node) && std::ranges::any_of(stopping.members, depends_on_it))
+      *concerned.add_nodes() = node;
   }
   const OwnReports reports(environment.ask(concerned));
-  const std::string last_copy = WhyLastCopy(status, member, reports);
-  return last_copy.empty() ? WhyNeededForMajority(status, member, reports) : last_copy;
+  for (const wire::Node* const member : stopping.members) {
+    if (std::string why = WhyLastCopy(status, *member, stopping, reports); !why.empty()) return why;
+  }
+  return WhyNeededForMajority(status, stopping, reports);
 }
 
 }  // namespace
@@ -126,21 +163,39 @@ StopClaimEnvironment StopClaimsOn(const ClusterClient& cluster) {
   return {.ask = ask, .announce = announce};
 }
 
-std::string ClaimStop(const wire::ClusterStatus& status, const wire::Node& member,
+bool StoppingMembers::Has(const wire::Node& node) const {
+  return std::ranges::count(members, node.id(), &wire::Node::id) > 0;
+}
+
+std::string ClaimStop(const wire::ClusterStatus& status, const StoppingMembers& stopping,
                       const StopClaimEnvironment& environment) {
   // The first look keeps a tool that has to wait anyway from holding up others.
-  std::string obstacle = ObstacleToStop(status, member, environment);
+  std::string obstacle = ObstacleToStop(status, stopping, environment);
   wire::AnnounceStopRequest request;
   if (obstacle.empty()) {
     request.set_stopping(true);
-    environment.announce(member, request);
-    obstacle = ObstacleToStop(status, member, environment);
+    for (const wire::Node* const member : stopping.members) environment.announce(*member, request);
+    obstacle = ObstacleToStop(status, stopping, environment);
     if (obstacle.empty()) return "";
   }
   request.set_stopping(false);
   request.set_obstacle(obstacle);
-  environment.announce(member, request);
+  for (const wire::Node* const member : stopping.members) environment.announce(*member, request);
   return obstacle;
+}
+
+std::string WhyIndispensable(const wire::ClusterStatus& status, const StoppingMembers& stopping) {
+  for (const wire::Node* const member : stopping.members) {
+    const size_t staying = StayingInShard(status, *member, stopping).size();
+    if (!ShardHasData(status, *member) || staying >= stopping.copies_needed) continue;
+    if (staying == 0)
+      return StrCat("the shard of ", AddressText(*member), " has no copy elsewhere");
+    return StrCat("the shard of ", AddressText(*member),
+                  " would refuse writes, because min-in-sync or min-replicas-to-write demands ",
+                  stopping.copies_needed, " copies");
+  }
+  const Votes votes(status, stopping);
+  return votes.stopping.empty() || votes.HaveMajorityWithout(0) ? "" : votes.Need();
 }
 
 }  // namespace slotmesh::admin

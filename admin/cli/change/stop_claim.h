@@ -1,7 +1,7 @@
-// Decides whether the cluster can spare a member for a planned stop.
+// Decides whether the cluster can spare members for a planned stop.
 //
 // It cannot if the stop takes the last live copy of a shard that has other members, or the voters'
-// majority. Two tools must not both pass, so a tool announces its stop at the member and then asks
+// majority. Two tools must not both pass, so a tool announces its stop at the members and then asks
 // the others again. Of two that conflict, at least one sees the other's announcement and withdraws.
 //
 // The function blocks. All I/O goes through StopClaimEnvironment.
@@ -27,9 +27,25 @@ struct StopClaimEnvironment {
 // Borrows `cluster`.
 StopClaimEnvironment StopClaimsOn(const ClusterClient& cluster);
 
-// Returns why `member` of `status` must not stop now. If that is empty, its stop is announced.
-std::string ClaimStop(const wire::ClusterStatus& status, const wire::Node& member,
+// Members that stop together. They point into a status.
+struct StoppingMembers {
+  bool Has(const wire::Node& node) const;
+
+  std::vector<const wire::Node*> members;
+  size_t copies_needed = 1;  // Each shard must keep so many, or it refuses writes.
+};
+
+// Returns why the members must not stop now. If that is empty, their stop is announced. It lets a
+// stop pass that no wait would make safe.
+std::string ClaimStop(const wire::ClusterStatus& status, const StoppingMembers& stopping,
                       const StopClaimEnvironment& environment);
+inline std::string ClaimStop(const wire::ClusterStatus& status, const wire::Node& member,
+                             const StopClaimEnvironment& environment) {
+  return ClaimStop(status, StoppingMembers{{&member}}, environment);
+}
+
+// Returns why the cluster could not serve without the members, even if all others were well. Pure.
+std::string WhyIndispensable(const wire::ClusterStatus& status, const StoppingMembers& stopping);
 
 }  // namespace slotmesh::admin
 

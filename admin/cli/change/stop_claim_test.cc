@@ -44,13 +44,21 @@ class StopClaimTest : public testing::Test {
     }
     return answers;
   }
-  std::string Claim(const std::string& id) {
+  StoppingMembers Together(const std::vector<std::string>& ids, size_t copies_needed = 1) {
+    StoppingMembers stopping{.copies_needed = copies_needed};
+    for (const std::string& id : ids) stopping.members.push_back(&Member(id));
+    return stopping;
+  }
+
+  std::string Claim(const std::string& id) { return Claim(Together({id})); }
+
+  std::string Claim(const StoppingMembers& stopping) {
     const auto announce = [this](const wire::Node& node, const wire::AnnounceStopRequest& request) {
       if (before_announcement_) std::exchange(before_announcement_, nullptr)();
       stopping_.erase(node.id());
       if (request.stopping()) stopping_.insert(node.id());
     };
-    return ClaimStop(status_, Member(id),
+    return ClaimStop(status_, stopping,
                      {.ask = std::bind_front(&StopClaimTest::Ask, this), .announce = announce});
   }
 
@@ -97,6 +105,28 @@ TEST_F(StopClaimTest, OfTwoSimultaneousClaimsOnlyOnePasses) {
   before_announcement_ = [this] { EXPECT_EQ(Claim("a2"), ""); };
   EXPECT_THAT(Claim("a1"), HasSubstr("a2 is about to stop"));
   EXPECT_EQ(stopping_, std::set<std::string>{"a2"});
+}
+
+TEST_F(StopClaimTest, TheMembersOfAMachineCountTogether) {
+  away_ = {"c1"};
+  EXPECT_EQ(Claim(Together({"a1", "b2"})),
+            "the majority of the 5 voters needs a1 and b2: c1 does not answer");
+  EXPECT_TRUE(stopping_.empty());
+  away_.clear();
+  Member("a2").set_lacks_synced_writes(true);
+  EXPECT_THAT(Claim(Together({"a1", "b2"})), HasSubstr("a2 does not have the current data"));
+  Member("a2").set_lacks_synced_writes(false);
+  EXPECT_EQ(Claim(Together({"a1", "b2"})), "");
+  EXPECT_EQ(stopping_, (std::set<std::string>{"a1", "b2"}));
+}
+
+TEST_F(StopClaimTest, SomeMembersCanNeverBeSpared) {
+  EXPECT_EQ(WhyIndispensable(status_, Together({"a1", "b2", "c2"})), "");
+  EXPECT_EQ(WhyIndispensable(status_, Together({"a1", "a2"})),
+            "the shard of a1 has no copy elsewhere");
+  EXPECT_THAT(WhyIndispensable(status_, Together({"a1", "b1", "c1"})), HasSubstr("majority"));
+  EXPECT_THAT(WhyIndispensable(status_, Together({"a2"}, /*copies_needed=*/2)),
+              HasSubstr("would refuse writes"));
 }
 
 }  // namespace
