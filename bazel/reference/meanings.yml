@@ -55,8 +55,8 @@ findings:
   shard-without-copy: >-
     A primary has no replica, although other shards have one or its writes are synced.
   copies-together: >-
-    All copies of a shard share a host or a zone, although the cluster has several.
-    `cluster-machine` names the host, or else the announced address does.
+    All copies of a shard share a machine or a zone, although the cluster has several.
+    `cluster-machine` names the machine, or else the announced address does.
   module-missing: A member lacks a module that the cluster requires, or has too old a version.
   config-not-applied: A user or a setting of the cluster is not in force on a member.
   rotation-unfinished: A rotation of the cluster's secret has begun, and the old one still works.
@@ -79,6 +79,7 @@ findings:
   replica-syncing: A replica is connecting to its primary, or taking a full copy. This is a note.
   slots-moving: Slots are moving to another shard. This note becomes a warning after ten minutes.
   slots-uneven: A shard owns more or fewer slots than an even share. This is a note.
+  primaries-uneven: A machine has more than its share of the primaries. This is a note.
 
 alerts:
   SlotmeshAllNodesDown: >-
