@@ -19,7 +19,9 @@
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/session/connect.h"
+#include "node/config/directives.h"
 #include "slots/base/status_macros.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -81,9 +83,21 @@ absl::StatusOr<node::ReplyValue> AskOwner(const OpenConnection& open, const Call
   }
 }
 
+// The tool has no table of commands. These words cover AUTH, HELLO, MIGRATE, ACL and CONFIG.
+bool PrecedesSecret(const std::string& word) {
+  const node::Directive* const directive = node::FindDirective(word);
+  return (directive != nullptr && directive->Has(node::kSensitive)) ||
+         EqualsIgnoreCase(word, "auth") || EqualsIgnoreCase(word, "auth2") ||
+         EqualsIgnoreCase(word, "setuser");
+}
+
 std::string SendingStep(const std::vector<std::string>& words, const std::string& node) {
   std::string step = "send";
-  for (const std::string& word : words) absl::StrAppend(&step, " ", ShellWord(word));
+  for (const std::string& word : words) {
+    absl::StrAppend(&step, " ", ShellWord(word));
+    if (&word != &words.back() && PrecedesSecret(word))
+      return absl::StrCat(step, " (redacted) to ", node);
+  }
   return absl::StrCat(step, " to ", node);
 }
 

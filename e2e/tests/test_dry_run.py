@@ -185,6 +185,8 @@ class DryRunTest(SharedConfigTest):
     def rehearse_calls(self, spare: Node) -> None:
         self.would(f"^send SET 'a b' 1 to {spare.address}$", "call", spare.address, "SET", "a b", 1)
         self.would("^send DEL own .*; follow a redirect", "call", "-c", spare.address, "DEL", "own")
+        self.would(r"^send CONFIG SET masterauth \(redacted\) to \S+$", "call", spare.address,
+                   "CONFIG", "SET", "masterauth", "hidden")
         for option, count in (("--all", 4), ("--primaries", 2), ("--replicas", 2)):
             self.would(rf"^(send CONFIG SET timeout 9 to \S+ ?){{{count}}}$", "call", option,
                        "CONFIG", "SET", "timeout", 9)
