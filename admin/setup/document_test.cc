@@ -43,5 +43,27 @@ TEST(Document, NamesALaterVersionAndAnotherKind) {
             "it is no inventory");
 }
 
+// Together these have every field of version 1. Never change them.
+TEST(Document, ReadsVersion1) {
+  constexpr char kBundle[] = R"({"version": 1, "bundle": {"members": ["a"]},
+      "sha256": "72c7d315bdd225e19371cb437c59ad5dd48d9da7330bac21667f25e5248efbb1"})";
+  constexpr char kInstallation[] = R"({"version": 1, "installation": {
+      "port": 7000, "nodes": 2, "memory": "4294967296", "written": ["00"], "joined": true,
+      "bundle": {"members": ["10.0.0.11"],
+        "cluster": {"name": "prod", "id": "1f", "revision": 3, "port": 7000, "ca": "CA",
+          "secret": "s", "replica_user": "replica", "replica_password": "r",
+          "machine_password": "m", "users": ["user app on"], "replicas": 1},
+        "host": {"name": "db4", "address": "10.0.0.14", "zone": "a", "nodes": 2, "arbiter": true,
+          "joins": true, "identity": {"certificate": "C", "key": "K"}}}},
+      "sha256": "fcdbe6ff89d724fe9d8a8d57a98cf7c784abe6cab12332898974bb075e82f963"})";
+  constexpr char kInventory[] = R"({"version": 1, "inventory": {
+      "cluster": {"name": "prod"}, "hosts": [{"name": "db1"}], "names": ["lb"],
+      "operator_identity": {"key": "K"}, "brought_certificates": true},
+      "sha256": "745175f5eba31ae63071c914da000e919a229effec3a4e3fa253b9928b5dcdbf"})";
+  EXPECT_EQ(ErrorOfBundle(kBundle), "");
+  EXPECT_EQ(DecodeDocument(kInstallation, Document::kInstallation).status(), absl::OkStatus());
+  EXPECT_EQ(DecodeDocument(kInventory, Document::kInventory).status(), absl::OkStatus());
+}
+
 }  // namespace
 }  // namespace slotmesh::admin::setup
