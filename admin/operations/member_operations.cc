@@ -10,6 +10,7 @@
 #include "admin/operations/join_node.h"
 #include "admin/operations/operations.h"
 #include "admin/operations/role_runner.h"
+#include "admin/view/voters.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/cluster_size.h"
@@ -393,6 +394,16 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
   return absl::OkStatus();
 }
 
+absl::Status Operations::AwaitSteadyLeader() {
+  const auto is_over = [&](const ClusterView& view) {
+    const ShardInfo* const shard = view.map->ShardOf(view.myself);
+    return environment_.rehearses || !view.ledger.has_majority || shard == nullptr ||
+           !CheckServing(view, *shard).ok() || LeaderIsSteady(view);
+  };
+  const absl::Status status = WaitUntil("the wait for the leader", is_over, kDoubtTimeout);
+  return absl::IsCancelled(status) ? status : absl::OkStatus();
+}
+
 absl::Status Operations::Failover(bool force, bool accept_data_loss) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
@@ -402,6 +413,7 @@ absl::Status Operations::Failover(bool force, bool accept_data_loss) {
   };
   if (!leads(*view)) {
     RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion(self));
+    if (!force) RETURN_IF_ERROR(AwaitSteadyLeader());
     environment_.Report("failover", force ? "taking over" : "asking the primary to make way");
     auto status = control_.Failover(force, accept_data_loss, kStepTimeout);
     if (!status.ok()) return status;

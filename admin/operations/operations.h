@@ -110,6 +110,8 @@ class Operations {
   absl::Status DrainShard(const slots::ShardId& id);
   absl::StatusOr<Plan> PlanToEmpty(const ClusterView& view, const slots::ShardInfo& shard);
   absl::Status GiveUpShard(const ClusterView& view, const slots::ShardInfo& shard);
+  // Waits for LeaderIsSteady(), at most for kDoubtTimeout, unless a hand-over would fail anyway.
+  absl::Status AwaitSteadyLeader();
   // The view once no primary is suspected or restarting, or after kDoubtTimeout.
   absl::StatusOr<ClusterView> SettledView();
   // Asks the serving primaries for the sizes of their data.

@@ -181,8 +181,11 @@ absl::Status OnTakeOver(RunningCall& call, const wire::TakeOverRequest& request,
   RETURN_IF_ERROR(CheckIsSelf(call, request.node()));
   const auto cause = call.control().Explain(
       CauseScope::kFailover, request.cause().empty() ? kDeclaredCause : request.cause(), {});
-  Operations operations(call.control(),
-                        call.ForOperations(OnEvictions::kIgnore, [](const ProgressReport&) {}));
+  OperationEnvironment environment =
+      call.ForOperations(OnEvictions::kIgnore, [](const ProgressReport&) {});
+  // The wait for a steady leader may outlast the caller's deadline.
+  environment.cancelled = [&call] { return call.state.stopping.load(); };
+  Operations operations(call.control(), environment);
   return operations.Failover(/*force=*/false, /*accept_data_loss=*/false);
 }
 
@@ -232,6 +235,17 @@ absl::Status OnAnnounceStop(RunningCall& call, const wire::AnnounceStopRequest& 
   return absl::OkStatus();
 }
 
+absl::Status OnExcuseReplica(RunningCall& call, const wire::ExcuseReplicaRequest& request,
+                             wire::ExcuseReplicaReply*) {
+  const slots::NodeId replica = slots::NodeId::FromHex(request.node()).value_or(slots::NodeId());
+  ASSIGN_OR_RETURN(const bool leaves, call.control().ExcuseReplica(replica));
+  const auto is_done = [&](const ClusterView& view) {
+    return !leaves || !view.StateOf(replica).in_sync;
+  };
+  return AwaitView(call.control(), call.ForOperations(OnEvictions::kIgnore, [](const auto&) {}),
+                   "the change of the in-sync set", is_done, kStepTimeout);
+}
+
 absl::Status OnUnblock(RunningCall& call, const wire::UnblockRequest&, wire::UnblockReply* reply) {
   UrgentControl* const urgent = call.state.options.urgent;
   if (urgent == nullptr) return absl::UnimplementedError("the node has no clients");
@@ -264,6 +278,7 @@ constexpr AdminMethod kMemberMethods[] = {
     // A rolling restart begins with this check, and must not fail for a right halfway.
     {"CheckRestart", "shutdown cluster|failover", Typed<OnCheckRestart>},
     {"AnnounceStop", "shutdown", Typed<OnAnnounceStop>},
+    {"ExcuseReplica", "shutdown", Typed<OnExcuseReplica>},
     {"Unblock", kAdministratorRights, Typed<OnUnblock>, "unblock"},
     // These three are steps of a declared size or of another change, which their events name.
     {"TakeOver", kAdministratorRights, Typed<OnTakeOver>},

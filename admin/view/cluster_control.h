@@ -146,6 +146,11 @@ class ClusterControl {
   virtual absl::Status RecoverQuorum(absl::Duration /*timeout*/) { return Unimplemented(); }
   // The asked node stops as on SHUTDOWN and starts again. OK means that the restart is imminent.
   virtual absl::Status Restart() { return Unimplemented(); }
+  // The asked primary begins to take a replica that is about to stop out of its in-sync set. False
+  // if synced writes do not wait for that replica, or cannot do without it.
+  virtual absl::StatusOr<bool> ExcuseReplica(const slots::NodeId& /*replica*/) {
+    return Unimplemented();
+  }
 
   // The asked node, a replica, discards its copy and becomes a primary without slots.
   // FAILED_PRECONDITION if its shard has slots and its primary is down.

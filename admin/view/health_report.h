@@ -75,6 +75,7 @@ enum class Symptom : uint8_t {
   kRetiredSecret = 37,       // They have a secret or a password that the cluster has retired.
   kHiddenUserDiffers = 38,   // They define a shared user in another way.
   kHiddenUserDisabled = 39,  // They disable a shared user who is enabled.
+  kNewLeader = 40,           // No fault: it has led the ledger for less than a node timeout.
 };
 
 // The progress of a slot move, as its source knows it.

@@ -1,5 +1,7 @@
 #include "admin/view/voters.h"
 
+#include <algorithm>
+
 #include "slots/ledger/voter_placement.h"
 #include "slots/ledger/voter_policy.h"
 
@@ -21,6 +23,16 @@ bool VotersHaveSettled(const ClusterView& view) {
   return voters.size() == wanted && !ledger::VoterPlacement(map, view.machines, online, wanted)
                                          .BestReplacement(voters)
                                          .has_value();
+}
+
+bool LeaderIsSteady(const ClusterView& view) {
+  const NodeState* const leader = view.ReportedLeader();
+  // The leader of an older release reports no term.
+  if (leader == nullptr) return std::ranges::any_of(view.nodes, &NodeState::older_protocol);
+  const slots::NodeInfo* const member = view.map->FindNode(leader->id);
+  return leader->id == view.ledger.leader && member != nullptr && member->voter &&
+         leader->report.has_value() && !leader->report->Has(Symptom::kNewLeader) &&
+         VotersHaveSettled(view);
 }
 
 }  // namespace slotmesh::admin

@@ -14,6 +14,10 @@ size_t WantedVoters(const ClusterView& view, size_t members);
 // True if the ledger has all its voters, and if no online member would be a better one.
 bool VotersHaveSettled(const ClusterView& view);
 
+// False while the ledger's leader is new, or may lose its vote. A new leader commits no hand-over
+// for a node timeout (SAFETY 6), during which the shard's writes would pause.
+bool LeaderIsSteady(const ClusterView& view);
+
 }  // namespace slotmesh::admin
 
 #endif  // SLOTMESH_ADMIN_VIEW_VOTERS_H_

@@ -20,6 +20,7 @@ Administration::Administration(const MemberEnvironment& env, bus::Authenticator&
            .events = [this]() -> MemberEvents& { return *events_; },
            .build_view = [this] { return observer_->BuildView(); },
            .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
+           .excuse_replica = [this](const slots::NodeId& id) { return synced_writes_->Excuse(id); },
            .close_bus = std::bind_front(&Administration::CloseBus, this, /*only_if_open=*/false),
            .seed = seed})),
       urgent_(env, auth, [this] { return observer_->BuildView(); }),
@@ -61,11 +62,12 @@ admin::AdminServiceOptions Administration::ServiceOptions(slots::BootId boot) {
 }
 
 void Administration::Attach(ControlDriver& driver, ClusterObserver& observer, MemberConfig& shared,
-                            MemberEvents& events) {
+                            MemberEvents& events, SyncedWrites& synced_writes) {
   driver_ = &driver;
   observer_ = &observer;
   shared_ = &shared;
   events_ = &events;
+  synced_writes_ = &synced_writes;
 }
 
 void Administration::Stop() {

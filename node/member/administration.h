@@ -11,6 +11,7 @@
 
 #include "admin/service/service.h"
 #include "node/cluster/driver/control_driver.h"
+#include "node/cluster/serving/synced_writes.h"
 #include "node/member/cluster_admin.h"
 #include "node/member/cluster_observer.h"
 #include "node/member/config_admin.h"
@@ -28,7 +29,7 @@ class Administration {
 
   // Call before the engine's event loop runs.
   void Attach(ControlDriver& driver, ClusterObserver& observer, MemberConfig& shared,
-              MemberEvents& events);
+              MemberEvents& events, SyncedWrites& synced_writes);
   // Call several times a second, also while a script is busy.
   void Tick() {
     urgent_.Tick();
@@ -52,6 +53,7 @@ class Administration {
   ClusterObserver* observer_ = nullptr;
   MemberConfig* shared_ = nullptr;
   MemberEvents* events_ = nullptr;
+  SyncedWrites* synced_writes_ = nullptr;
   EventCauses causes_;
   const std::unique_ptr<ClusterAdmin> control_;
   UrgentAdmin urgent_;

@@ -76,6 +76,9 @@ class Admin : public ClusterAdmin {
                          timeout);
   }
   absl::Status Restart() override;
+  absl::StatusOr<bool> ExcuseReplica(const slots::NodeId& replica) override {
+    return OnEngine<bool>([this, replica](ClusterState&) { return deps_.excuse_replica(replica); });
+  }
   absl::Status Detach(absl::Duration timeout) override;
   absl::Status DetachMember(const slots::NodeInfo& replica) override {
     return admin::AskToDetach(deps_.auth, replica);

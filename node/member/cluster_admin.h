@@ -26,6 +26,7 @@ class ClusterAdmin : public admin::ClusterControl {
     std::function<admin::ClusterView()> build_view;
     // Makes this node's reports carry HealthReport::ordinal_limit. Engine thread.
     std::function<void(uint32_t)> report_scale_down;
+    std::function<bool(const slots::NodeId&)> excuse_replica;  // Engine thread.
     // Begins ClusterControl::CloseBus. Engine thread.
     std::function<void(ControlLink::Done)> close_bus;
     uint64_t seed = 0;

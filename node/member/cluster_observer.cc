@@ -59,6 +59,8 @@ void ClusterObserver::Tick() {
   faults_.Tick();
   if (reported_ != sources_.state.shared_picture()) {
     reported_ = sources_.state.shared_picture();
+    const std::pair leadership(reported_->ledger_term, reported_->leader);
+    if (std::exchange(leadership_, leadership) != leadership) leadership_since_ = Uptime();
     reports_.Update(reported_->peers, Uptime());
     reports_.SetOwnMachine(sources_.state.self_id(),
                            slots::MachineNamed(sources_.engine.config.cluster_machine));
@@ -101,6 +103,10 @@ admin::HealthReport ClusterObserver::OwnHealth() const {
   report.Set(admin::Symptom::kDiskNearlyFull, disk_.nearly_full);
   report.Set(admin::Symptom::kDiskFailing, !disk_.error.ok());
   report.Set(admin::Symptom::kBackupFailing, backup_fails_);
+  const bool is_established = report.leader_term == leadership_.first &&
+                              Uptime() - leadership_since_ >=
+                                  absl::Milliseconds(sources_.engine.config.cluster_node_timeout);
+  report.Set(admin::Symptom::kNewLeader, report.leader_term != 0 && !is_established);
   report.backup_age_seconds = backup_age_seconds_;
   const std::vector<PeerFault>& faults = sources_.state.picture().faults;
   if (!faults.empty()) {

@@ -76,6 +76,9 @@ class ClusterObserver {
   const OutageFinder* outages_ = nullptr;
   std::optional<admin::FindingStarts> finding_starts_;
   absl::Duration diagnose_at_;  // Of Uptime().
+  // The term and the leader of the last Tick(), and the Uptime() at which they changed.
+  std::pair<uint64_t, slots::NodeId> leadership_;
+  absl::Duration leadership_since_;
   struct {
     int64_t now_ms = 0;
     std::weak_ptr<const ClusterPicture> picture;

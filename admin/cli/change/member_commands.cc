@@ -309,6 +309,7 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
   };
   environment.claims = StopClaimsOn(*cluster);
   environment.restart = [&](const wire::Node& node) {
+    ExcuseReplica(*cluster, node);
     if (!args.command.empty()) return RunCommand(args.command, node, cli.json);
     return cluster->Call<wire::RestartReply>(node, wire::RestartRequest(), kRestartCheckTimeout)
         .status();

@@ -95,6 +95,7 @@ int PodStop(const Invocation& cli, const PodStopArguments& args) {
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
     const auto result = PrepareToStop(*ordinal, args.linger, environment);
     if (!result.ok()) return result.status();
+    if (const wire::Node* const self = SelfOf(cluster.status())) ExcuseReplica(cluster, *self);
     wire::Progress done;
     done.set_phase("done");
     done.set_text(*result);

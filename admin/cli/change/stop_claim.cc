@@ -184,6 +184,17 @@ std::string ClaimStop(const wire::ClusterStatus& status, const StoppingMembers& 
   return obstacle;
 }
 
+// The status may predate a hand-over, so all others in the shard are asked.
+void ExcuseReplica(const ClusterClient& cluster, const wire::Node& replica) {
+  constexpr absl::Duration kTimeout = absl::Seconds(3);
+  wire::ExcuseReplicaRequest request;
+  request.set_node(replica.id());
+  for (const wire::Node* const other : StayingInShard(cluster.status(), replica, {{&replica}})) {
+    if (IsOnline(*other))
+      cluster.Call<wire::ExcuseReplicaReply>(*other, request, kTimeout).IgnoreError();
+  }
+}
+
 std::string WhyIndispensable(const wire::ClusterStatus& status, const StoppingMembers& stopping) {
   for (const wire::Node* const member : stopping.members) {
     const size_t staying = StayingInShard(status, *member, stopping).size();

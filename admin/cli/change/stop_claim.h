@@ -4,7 +4,7 @@
 // majority. Two tools must not both pass, so a tool announces its stop at the members and then asks
 // the others again. Of two that conflict, at least one sees the other's announcement and withdraws.
 //
-// The function blocks. All I/O goes through StopClaimEnvironment.
+// ClaimStop() blocks. All its I/O goes through StopClaimEnvironment.
 #ifndef SLOTMESH_ADMIN_CLI_CHANGE_STOP_CLAIM_H_
 #define SLOTMESH_ADMIN_CLI_CHANGE_STOP_CLAIM_H_
 
@@ -43,6 +43,10 @@ inline std::string ClaimStop(const wire::ClusterStatus& status, const wire::Node
                              const StopClaimEnvironment& environment) {
   return ClaimStop(status, StoppingMembers{{&member}}, environment);
 }
+
+// Lets the replica's primary stop waiting for it. Call just before the stop. If this fails, synced
+// writes pause for a third of the node timeout after the stop.
+void ExcuseReplica(const ClusterClient& cluster, const wire::Node& replica);
 
 // Returns why the cluster could not serve without the members, even if all others were well. Pure.
 std::string WhyIndispensable(const wire::ClusterStatus& status, const StoppingMembers& stopping);

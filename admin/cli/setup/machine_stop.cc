@@ -42,11 +42,16 @@ class Departure {
     absl::Status status = ReadCopiesNeeded();
     if (status.ok()) status = Claim(wait);
     if (status.ok()) status = HandOver(rehearsed);
+    if (cli_.dry_run) return status;
     // Votes follow the primaries, so the majority may need other members now.
-    if (status.ok() && !cli_.dry_run) status = Claim(wait);
-    if (status.ok()) return status;
-    for (const wire::Node* const member : Own().members)
-      claims_.announce(*member, wire::AnnounceStopRequest());
+    if (status.ok()) status = Claim(wait);
+    for (const wire::Node* const member : Own().members) {
+      if (status.ok()) {
+        ExcuseReplica(cluster_, *member);
+      } else {
+        claims_.announce(*member, wire::AnnounceStopRequest());
+      }
+    }
     return status;
   }
 
@@ -108,7 +113,11 @@ class Departure {
     wire::FailoverRequest request;
     request.set_refuse_evictions(!cli_.accepts_evictions);
     bool handed_over = false;
-    for (const wire::Node* const primary : Own().members) {
+    // The leader is last, because it may lose its vote with its shard, and an election takes time.
+    std::vector<const wire::Node*> members = Own().members;
+    std::ranges::stable_partition(
+        members, [&](const wire::Node* node) { return node->id() != cluster_.status().leader(); });
+    for (const wire::Node* const primary : members) {
       if (!OwnsData(*primary)) continue;
       const wire::Node* const replica =
           BestReplica(cluster_.status(), primary->shard(),

@@ -36,6 +36,7 @@ class FakeControl : public ClusterControl {
                       .memory_bytes = 1'500'000 * number,
                       .clients = 5,
                       .commands_per_second = 1234};
+      if (node.id == view.myself) state.report->leader_term = 3;
       state.measured = true;
       state.heard_ago = absl::Milliseconds(350);
       if (std::count(copied_.begin(), copied_.end(), node.id) > 0) state.replication_offset = 100;

@@ -120,7 +120,7 @@ bool InSync::WasOnTime(const Record& record) {
 
 bool InSync::MustGo(const NodeBoot& process, const Settings& settings, int64_t now_ms) const {
   if (process == decided_.self) return false;
-  if (!IsReplica(process)) return true;  // Its process has ended, or lacks a required module.
+  if (!IsReplica(process)) return true;  // It has ended, is excused, or lacks a required module.
   const Record& record = records_.at(process);
   if (record.needs_copy) return true;
   if (!record.spoke) {

@@ -1,5 +1,6 @@
 #include "node/cluster/serving/synced_writes.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "slots/base/strings.h"
@@ -20,6 +21,17 @@ void SyncedWrites::SetHooks(Hooks hooks) { hooks_ = std::move(hooks); }
 void SyncedWrites::AllowAsync() {
   allows_async_ = true;
   wanted_ = false;
+}
+
+bool SyncedWrites::Excuse(const slots::NodeId& replica) {
+  const InSync::Decided& decided = in_sync_.decided();
+  const auto member = std::ranges::find(decided.members, replica, &ledger::NodeBoot::node);
+  if (!decided.synced || member == decided.members.end() || *member == decided.self ||
+      in_sync_.copies() <= engine_.config.min_in_sync)
+    return false;
+  excused_until_ms_[*member] = engine_.now_ms + kExcusedMillis;
+  OnPicture();
+  return true;
 }
 
 InSync::Decided SyncedWrites::Decided() const {
@@ -44,7 +56,7 @@ InSync::Decided SyncedWrites::Decided() const {
     // A member of the set stays while its report of modules is on its way.
     const bool counts = set->Has(process) ? ledger::LackedModules(view, id).empty()
                                           : ledger::HasRequiredModules(view, id);
-    if (counts) decided.replicas.push_back(process);
+    if (counts && !excused_until_ms_.contains(process)) decided.replicas.push_back(process);
   }
   return decided;
 }
@@ -114,6 +126,8 @@ void SyncedWrites::Tick() {
   if (hooks_.ask == nullptr) return;
   if (hooks_.holds_replies() && !state_.MayAcknowledge()) hooks_.on_lost();
   if (hooks_.hands_over()) return;
+  const auto has_ended = [this](const auto& excuse) { return engine_.now_ms >= excuse.second; };
+  if (std::erase_if(excused_until_ms_, has_ended) > 0) OnPicture();
   const bool directive = engine_.config.write_safety == WriteSafety::kSynced;
   // A reply that is held leaves only while the shard is synced.
   const bool synced = directive || wanted_ || hooks_.holds_replies();

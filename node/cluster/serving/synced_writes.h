@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 
 #include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/serving/in_sync.h"
@@ -18,6 +19,8 @@ namespace slotmesh::node {
 
 class SyncedWrites : public ReplySafety, public ReplicaWatcher {
  public:
+  static constexpr int64_t kExcusedMillis = 30'000;
+
   struct Hooks {
     // The replicas are asked how far they are when this turn's replies leave, or at once.
     std::function<void()> ask;
@@ -36,6 +39,10 @@ class SyncedWrites : public ReplySafety, public ReplicaWatcher {
   void SetHooks(Hooks hooks);
   // `write-safety async` was set: the shard is to be synced no longer, until a client wants it.
   void AllowAsync();
+  // Proposes that a replica which is about to stop leaves the set, so that no write waits for it
+  // then. Its process stays out for kExcusedMillis. Returns false, and does nothing, unless this is
+  // the primary of a synced shard that can accept writes without that member of its set.
+  bool Excuse(const slots::NodeId& replica);
   // From a timer.
   void Tick();
 
@@ -68,6 +75,7 @@ class SyncedWrites : public ReplySafety, public ReplicaWatcher {
   Log& log_;
   Hooks hooks_;
   InSync in_sync_;
+  std::map<ledger::NodeBoot, int64_t> excused_until_ms_;
   std::function<void()> on_progress_;
   bool wanted_ = false;  // By a connection.
   bool allows_async_ = false;
