@@ -8,29 +8,33 @@ namespace {
 
 using IsUp = absl::FunctionRef<bool(const slots::NodeId&)>;
 
-int64_t LiveReplicas(const slots::ShardInfo& shard, IsUp is_up) {
-  return std::count_if(shard.replicas.begin(), shard.replicas.end(),
-                       [&](const slots::NodeId& id) { return is_up(id); });
+// The live replicas without cluster-replica-no-failover. One with it may be the shard's only copy
+// at a second site, so it stays. It cannot replace its primary, so the barrier ignores it.
+std::vector<slots::NodeId> MovableReplicas(const slots::SlotMap& map, const slots::ShardInfo& shard,
+                                           IsUp is_up) {
+  std::vector<slots::NodeId> movable = shard.replicas;
+  std::erase_if(movable, [&](const slots::NodeId& id) {
+    return !is_up(id) || map.FindNode(id)->labels.no_failover;
+  });
+  return movable;
 }
 
 // A live primary with slots that had replicas, all of which are gone.
 bool IsOrphaned(const slots::ShardInfo& shard, IsUp is_up) {
   return !shard.slots.empty() && !shard.replicas.empty() && is_up(shard.primary) &&
-         LiveReplicas(shard, is_up) == 0;
+         std::ranges::none_of(shard.replicas, is_up);
 }
 
 // Of all that could go, the one that does.
-const slots::NodeId* WhoGoes(const slots::SlotMap& map, IsUp is_up) {
-  int64_t most = 0;
+std::optional<slots::NodeId> WhoGoes(const slots::SlotMap& map, IsUp is_up) {
+  size_t most = 0;
+  std::optional<slots::NodeId> first;
   for (const slots::ShardInfo& shard : map.data().shards) {
-    if (is_up(shard.primary)) most = std::max(most, LiveReplicas(shard, is_up));
-  }
-  const slots::NodeId* first = nullptr;
-  for (const slots::ShardInfo& shard : map.data().shards) {
-    if (!is_up(shard.primary) || LiveReplicas(shard, is_up) != most) continue;
-    for (const slots::NodeId& id : shard.replicas) {
-      if (is_up(id) && (first == nullptr || id < *first)) first = &id;
-    }
+    const std::vector<slots::NodeId> movable = MovableReplicas(map, shard, is_up);
+    if (!is_up(shard.primary) || movable.empty() || movable.size() < most) continue;
+    const slots::NodeId smallest = *std::min_element(movable.begin(), movable.end());
+    if (movable.size() > most || smallest < first) first = smallest;
+    most = movable.size();
   }
   return first;
 }
@@ -43,7 +47,7 @@ std::optional<ledger::ReplicaAssigned> ReplicaMigration::Step(const slots::SlotM
                                                               int64_t now_ms) {
   const slots::ShardInfo* own = map.ShardOf(self.node);
   const bool spare = own != nullptr && own->primary != self.node && is_up(own->primary) &&
-                     LiveReplicas(*own, is_up) > settings.barrier;
+                     std::ssize(MovableReplicas(map, *own, is_up)) > settings.barrier;
   const std::vector<slots::ShardInfo>& shards = map.data().shards;
   const auto is_orphaned = [&](const slots::ShardInfo& one) { return IsOrphaned(one, is_up); };
   const auto orphan =
@@ -57,8 +61,7 @@ std::optional<ledger::ReplicaAssigned> ReplicaMigration::Step(const slots::SlotM
     orphaned_since_ms_ = now_ms;
   }
   if (now_ms - orphaned_since_ms_ < kOrphanedMillis || now_ms < next_ms_) return std::nullopt;
-  const slots::NodeId* goes = WhoGoes(map, is_up);
-  if (goes == nullptr || *goes != self.node) return std::nullopt;
+  if (WhoGoes(map, is_up) != self.node) return std::nullopt;
   next_ms_ = now_ms + kRetryMillis;
   return ledger::ReplicaAssigned{self, orphan->id, orphan->epoch};
 }

@@ -94,6 +94,18 @@ TEST_F(ReplicaMigrationTest, TheBarrierStays) {
   EXPECT_FALSE(Goes('b'));
 }
 
+TEST_F(ReplicaMigrationTest, AStandbyStaysAndDoesNotCountForTheBarrier) {
+  slots::SlotMapData data = map_->data();
+  data.nodes[1].labels.no_failover = true;
+  map_ = *slots::SlotMap::Build(data);
+  dead_ = {Node('f')};
+  EXPECT_FALSE(Goes('b'));
+  EXPECT_TRUE(Goes('c'));
+  dead_.insert(Node('d'));
+  EXPECT_FALSE(Goes('b'));
+  EXPECT_FALSE(Goes('c'));
+}
+
 TEST_F(ReplicaMigrationTest, OnlyIfItIsAllowed) {
   dead_ = {Node('f')};
   settings_.allowed = false;
