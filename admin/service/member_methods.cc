@@ -6,6 +6,7 @@
 #include "absl/functional/function_ref.h"
 #include "admin/declared/declaration.h"
 #include "admin/operations/operations.h"
+#include "admin/operations/recover_quorum.h"
 #include "admin/rpc/admin.pb.h"
 #include "admin/rpc/wire.h"
 #include "admin/rpc/wire_names.h"
@@ -212,7 +213,8 @@ absl::Status OnAcceptEmpty(RunningCall& call, const wire::AcceptEmptyRequest& re
 
 absl::Status OnRecoverQuorum(RunningCall& call, const wire::RecoverQuorumRequest&,
                              wire::RecoverQuorumReply*) {
-  return call.control().RecoverQuorum(kStepTimeout);
+  return RecoverQuorumForAll(
+      call.control(), call.ForOperations(OnEvictions::kIgnore, [](const ProgressReport&) {}));
 }
 
 absl::Status OnRestart(RunningCall& call, const wire::RestartRequest&, wire::RestartReply*) {

@@ -26,6 +26,8 @@ namespace slotmesh::admin {
 
 // A scale-down ends after this time, unless its caller repeats the request.
 inline constexpr absl::Duration kScaleDownLease = absl::Seconds(30);
+// How long a member that has recovered the quorum waits for the other survivors to follow.
+inline constexpr absl::Duration kSurvivorsTimeout = absl::Seconds(10);
 
 // The data of one member.
 struct Holdings {

@@ -1,4 +1,6 @@
 // slotmesh recover-quorum.
+#include "admin/cli/change/recovery_commands.h"
+
 #include <memory>
 #include <string>
 #include <vector>
@@ -9,6 +11,7 @@
 #include "admin/cli/dry_run.h"
 #include "admin/cli/render.h"
 #include "admin/session/cluster_client.h"
+#include "admin/view/cluster_control.h"
 #include "gossip/bus/refusal.h"
 
 namespace slotmesh::admin {
@@ -73,8 +76,7 @@ int RecoverQuorum(const Invocation& cli, const RecoverQuorumArguments& args) {
   if (!args.yes && !cli.Confirm("Are they lost for good?")) {
     return cli.Fail(absl::CancelledError("nothing was changed"));
   }
-  const auto done = cluster->entry().Call<wire::RecoverQuorumReply>(wire::RecoverQuorumRequest());
-  if (!done.ok()) return cli.Fail(done.status());
+  if (const absl::Status done = RequestRecovery(cli, *cluster); !done.ok()) return cli.Fail(done);
   cli.environment.out(cli.json ? "{\"recovered\": true}\n"
                                : "The cluster decides again. Replicas replace lost primaries. "
                                  "Then run slotmesh check for the next step.\n");
@@ -93,6 +95,14 @@ Subcommand RecoverQuorumCommand() {
 }
 
 }  // namespace
+
+absl::Status RequestRecovery(const Invocation& cli, const ClusterClient& cluster) {
+  const wire::RecoverQuorumRequest request;
+  const wire::Node* const entry = SelfOf(cluster.status());
+  if (entry == nullptr) return cluster.entry().Call<wire::RecoverQuorumReply>(request).status();
+  const absl::Duration timeout = cli.connect.timeout() + kSurvivorsTimeout;
+  return cluster.Call<wire::RecoverQuorumReply>(*entry, request, timeout).status();
+}
 
 std::vector<Subcommand> RecoveryCommands() { return {WithDryRun(RecoverQuorumCommand())}; }
 
