@@ -177,6 +177,27 @@ absl::Status OnFailover(RunningCall& call, const wire::FailoverRequest& request)
   return Operate(call, OnEvictionsOf(request), fail_over, CauseScope::kFailover);
 }
 
+absl::Status OnFailoverState(RunningCall& call, const wire::FailoverStateRequest&,
+                             wire::FailoverStateReply* reply) {
+  ASSIGN_OR_RETURN(const FailoverState state, call.control().OwnFailoverState());
+  reply->set_node_timeout_ms(absl::ToInt64Milliseconds(state.node_timeout));
+  reply->set_has_majority(state.has_majority);
+  reply->set_voters_settled(state.voters_settled);
+  reply->set_copied_offset(state.copied_offset);
+  reply->set_held_keys(state.held_keys);
+  reply->set_unlinked_ms(absl::ToInt64Milliseconds(state.unlinked));
+  reply->set_write_obstacle(state.write_obstacle);
+  reply->set_lacks_copies(state.lacks_copies);
+  return absl::OkStatus();
+}
+
+absl::Status OnSetStandby(RunningCall& call, const wire::SetStandbyRequest& request,
+                          wire::SetStandbyReply* reply) {
+  RETURN_IF_ERROR(CheckIsSelf(call, request.node()));
+  ASSIGN_OR_RETURN(*reply->mutable_store_error(), call.control().SetStandby(request.standby()));
+  return absl::OkStatus();
+}
+
 absl::Status OnTakeOver(RunningCall& call, const wire::TakeOverRequest& request,
                         wire::TakeOverReply*) {
   RETURN_IF_ERROR(CheckIsSelf(call, request.node()));
@@ -274,6 +295,9 @@ constexpr AdminMethod kMemberMethods[] = {
     {"RebalanceRoles", "cluster|replicate cluster|failover", Typed<OnRebalanceRoles>, "rebalance"},
     {"MoveDatabase", kMoveRights, Typed<OnMoveDatabase>, "database move"},
     {"Failover", "cluster|failover", Typed<OnFailover>, "failover"},
+    // A change of site begins with this request, and must not fail for a right halfway.
+    {"FailoverState", "cluster|failover config|set config|rewrite", Typed<OnFailoverState>},
+    {"SetStandby", "config|set config|rewrite", Typed<OnSetStandby>, "failover --to-zone"},
     {"AcceptEmpty", kAdministratorRights, Typed<OnAcceptEmpty>, "accept-empty"},
     {"RecoverQuorum", kAdministratorRights, Typed<OnRecoverQuorum>, "recover-quorum"},
     {"Restart", "shutdown", Typed<OnRestart>, "restart"},

@@ -56,6 +56,19 @@ struct DataSizes {
   slots::DatabaseLimit own_limit = {};  // The same without the cluster's shared settings.
 };
 
+// A member's own, current account of what matters to a change of primaries.
+struct FailoverState {
+  absl::Duration node_timeout;
+  bool has_majority = false;
+  bool voters_settled = false;  // The member leads the ledger, and has no vote to move.
+  // These three describe a replica. Unlike the offset in gossip, this one never expires.
+  uint64_t copied_offset = 0;
+  uint64_t held_keys = 0;      // Includes keys from its own files. 0 while it loads.
+  absl::Duration unlinked;     // Since the link broke. While it seems up, since its last bytes.
+  std::string write_obstacle;  // Empty for a primary that accepts writes.
+  bool lacks_copies = false;   // Writes get NOREPLICAS.
+};
+
 struct MoveTotals {
   uint64_t keys = 0;
   uint64_t bytes = 0;
@@ -143,6 +156,10 @@ class ClusterControl {
   // with `accept_data_loss` though acknowledged writes are lost by it (SAFETY 17). OK means that it
   // was made so, or without `force` that the primary has been asked to make way.
   virtual absl::Status Failover(bool force, bool accept_data_loss, absl::Duration timeout) = 0;
+  virtual absl::StatusOr<FailoverState> OwnFailoverState() { return Unimplemented(); }
+  // Sets the asked node's cluster-replica-no-failover, and rewrites its configuration file. Returns
+  // why the rewrite has failed, or an empty text.
+  virtual absl::StatusOr<std::string> SetStandby(bool /*standby*/) { return Unimplemented(); }
   // Makes the asked node the only voter, after a majority of the voters is lost permanently.
   // FAILED_PRECONDITION if a majority is reachable, or if another node has a newer ledger.
   virtual absl::Status RecoverQuorum(absl::Duration /*timeout*/) { return Unimplemented(); }

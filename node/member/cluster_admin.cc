@@ -1,5 +1,6 @@
 #include "node/member/cluster_admin.h"
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <random>
@@ -8,6 +9,7 @@
 
 #include "absl/types/span.h"
 #include "admin/rpc/peer_calls.h"
+#include "admin/view/voters.h"
 #include "functions/engine/flags.h"
 #include "node/cluster/commands/cluster_failover.h"
 #include "node/cluster/commands/cluster_migrations.h"
@@ -43,6 +45,12 @@ absl::StatusOr<std::string> Resolve(const std::string& host) {
       "cannot resolve ", host, ": ", ips.ok() ? "it has no address" : ips.status().message()));
 }
 
+bool AwaitsSilentReplica(const admin::ClusterView& view, const slots::ShardInfo& shard) {
+  return view.IsSynced(shard) && std::ranges::any_of(shard.in_sync, [&](const slots::NodeId& id) {
+           return view.StateOf(id).health != admin::NodeHealth::kOnline;
+         });
+}
+
 class Admin : public ClusterAdmin {
  public:
   Admin(const MemberEnvironment& env, const Dependencies& deps)
@@ -70,6 +78,8 @@ class Admin : public ClusterAdmin {
   absl::StatusOr<MoveState> FindMove(const std::string& id) override;
   absl::Status CancelMove(const std::string& id, absl::Duration timeout) override;
   absl::Status Failover(bool force, bool accept_data_loss, absl::Duration timeout) override;
+  absl::StatusOr<admin::FailoverState> OwnFailoverState() override;
+  absl::StatusOr<std::string> SetStandby(bool standby) override;
   absl::Status RecoverQuorum(absl::Duration timeout) override;
   absl::Status CloseBus(absl::Duration timeout) override {
     return AwaitDecision([this](ClusterState&, const auto& done) { deps_.close_bus(done); },
@@ -362,6 +372,44 @@ absl::Status Admin::Failover(bool force, bool accept_data_loss, absl::Duration t
         BeginFailover(deps_.family, wish, std::move(done));
       },
       timeout);
+}
+
+absl::StatusOr<admin::FailoverState> Admin::OwnFailoverState() {
+  return OnEngine<admin::FailoverState>([this](ClusterState& state) {
+    const admin::ClusterView view = deps_.build_view();
+    const auto report = view.StateOf(view.myself).report.value_or(admin::HealthReport());
+    admin::FailoverState own{
+        .node_timeout = absl::Milliseconds(env_.engine.config.cluster_node_timeout),
+        .has_majority = view.ledger.has_majority,
+        .voters_settled = view.ledger.leader == view.myself && admin::VotersHaveSettled(view),
+        .held_keys = env_.engine.loading.active ? 0 : report.keys,
+        .lacks_copies = report.Has(admin::Symptom::kTooFewInSync) ||
+                        report.Has(admin::Symptom::kTooFewReplicas)};
+    if (const PrimaryLink* const link = env_.replication.link()) {
+      own.copied_offset = env_.replication.copied_offset();
+      const int64_t since_ms = link->connected() ? link->last_input_ms() : link->down_since_ms();
+      own.unlinked = absl::Milliseconds(env_.engine.now_ms - since_ms);
+    }
+    if (!state.ok()) {
+      own.write_obstacle = state.down_reason();
+    } else if (!state.IsPrimary() || !state.HasLease(env_.engine.clock.MonotonicNanos())) {
+      own.write_obstacle = "it has no lease";
+    } else if (own.lacks_copies) {
+      own.write_obstacle = "too few replicas are in sync";
+    } else if (AwaitsSilentReplica(view, *state.self_shard())) {
+      own.write_obstacle = "a silent replica is still in its in-sync set";
+    } else if (report.Has(admin::Symptom::kDiskRefusesWrites)) {
+      own.write_obstacle = "it cannot save its data";
+    }
+    return own;
+  });
+}
+
+absl::StatusOr<std::string> Admin::SetStandby(bool standby) {
+  return OnEngine<std::string>([this, standby](ClusterState&) -> absl::StatusOr<std::string> {
+    RETURN_IF_ERROR(env_.settings.Set({"cluster-replica-no-failover", standby ? "yes" : "no"}));
+    return std::string(env_.settings.Rewrite().message());
+  });
 }
 
 absl::Status Admin::RecoverQuorum(absl::Duration timeout) {

@@ -12,6 +12,7 @@
 #include "admin/cli/change/data_move.h"
 #include "admin/cli/change/joiner.h"
 #include "admin/cli/change/rolling_restart.h"
+#include "admin/cli/change/zone_command.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/dry_run.h"
 #include "admin/cli/module_report.h"
@@ -180,6 +181,8 @@ struct FailoverArguments {
   bool accept_data_loss = false;
   bool promote = false;    // Does nothing if the member is the primary.
   bool step_down = false;  // Does nothing if the member is a replica.
+  std::vector<std::string> zones;
+  bool yes = false;
 };
 
 // One line for each module in which the shard's members differ.
@@ -195,6 +198,14 @@ std::string ModuleWarnings(const ClusterClient& cluster, const std::string& shar
 }
 
 int Failover(const Invocation& cli, const FailoverArguments& args) {
+  if (args.member.empty() == args.zones.empty())
+    return cli.Fail(absl::InvalidArgumentError("give either a member or --to-zone"));
+  if (args.member.empty() && (args.promote || args.step_down))
+    return cli.Fail(absl::InvalidArgumentError("--promote and --step-down need a member"));
+  wire::FailoverRequest request = HandOverRequest(args.accept_data_loss);
+  request.set_force(args.force);
+  request.set_accept_data_loss(args.force && args.accept_data_loss);
+  if (!args.zones.empty()) return FailOverToZones(cli, args.zones, request, args.yes);
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
   const wire::ClusterStatus& status = cluster->status();
@@ -225,9 +236,6 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
                                    ", repeating this command reverses that.\n"));
   }
   cli.ForText().out(ModuleWarnings(*cluster, next->shard()));
-  wire::FailoverRequest request = HandOverRequest(args.accept_data_loss);
-  request.set_force(args.force);
-  request.set_accept_data_loss(args.force && args.accept_data_loss);
   const absl::StatusOr<AdminClient*> replica = cluster->AdminOf(*next);
   return replica.ok() ? RunOrRehearse(cli, **replica, request) : cli.Fail(replica.status());
 }
@@ -238,22 +246,33 @@ Subcommand FailoverCommand() {
       .name = "failover",
       .summary = "Make a replica the primary, without losing a write",
       .examples = {{"Make sure that db1 is a replica before its maintenance",
-                    "failover db1:7000 --step-down"}},
-      .options = {MemberOption(&args->member, "The replica, or the primary that makes way"),
-                  {.name = "--force",
-                   .value = &args->force,
-                   .help = "Do not ask the primary; what it wrote last may be lost"},
-                  {.name = "--accept-data-loss",
-                   .value = &args->accept_data_loss,
-                   .help =
-                       "Also if the replica must evict keys or, with --force, lacks synced writes"},
-                  {.name = "--promote",
-                   .value = &args->promote,
-                   .help = "Do nothing if the member is the primary already"},
-                  {.name = "--step-down",
-                   .value = &args->step_down,
-                   .help = "Do nothing if the member is a replica already",
-                   .excludes = "--promote"}},
+                    "failover db1:7000 --step-down"},
+                   {"Move all primaries to the second site", "failover --to-zone b1,b2,b3"}},
+      .options =
+          {{.name = "member",
+            .value = &args->member,
+            .help = "The replica, or the primary that makes way",
+            .completes = Completes::kMember},
+           {.name = "--to-zone",
+            .value = &args->zones,
+            .help = "Move all primaries to these zones, and keep them there",
+            .value_name = "ZONE",
+            .comma_separated = true,
+            .one_value_each = true},
+           {.name = "--force",
+            .value = &args->force,
+            .help = "Do not ask the primary; what it wrote last may be lost"},
+           {.name = "--accept-data-loss",
+            .value = &args->accept_data_loss,
+            .help = "Also if the replica must evict keys or, with --force, lacks synced writes"},
+           {.name = "--promote",
+            .value = &args->promote,
+            .help = "Do nothing if the member is the primary already"},
+           {.name = "--step-down",
+            .value = &args->step_down,
+            .help = "Do nothing if the member is a replica already",
+            .excludes = "--promote"},
+           {.name = "--yes", .value = &args->yes, .help = "Do not ask before a forced --to-zone"}},
       .action = WithArguments(&Failover, args),
   };
 }
