@@ -5,10 +5,19 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "slots/base/host_port.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {
+
+const slots::NodeInfo* FindByAddress(const slots::SlotMap& map, const NodeAddress& address) {
+  for (const slots::NodeInfo& node : map.data().nodes) {
+    const bool same = node.ip == address.host || node.hostname == address.host;
+    if (same && (node.port == address.port || node.tls_port == address.port)) return &node;
+  }
+  return nullptr;
+}
 
 absl::StatusOr<uint16_t> BusPortOf(const NodeAddress& node) {
   if (node.bus_port != 0) return node.bus_port;
@@ -46,6 +55,27 @@ absl::Status JoinNode(ClusterControl& control, const OperationEnvironment& envir
 void BeginJoin(ClusterControl& control, const NodeAddress& node) {
   const absl::StatusOr<uint16_t> port = BusPortOf(node);
   if (port.ok()) control.Meet(node.host, node.port, *port, absl::ZeroDuration()).IgnoreError();
+}
+
+absl::StatusOr<slots::NodeInfo> AdmitNode(ClusterControl& control,
+                                          const OperationEnvironment& environment,
+                                          const NodeAddress& node) {
+  ASSIGN_OR_RETURN(const ClusterView before, control.View());
+  environment.Report("join", StrCat("joining ", ToText(node)));
+  RETURN_IF_ERROR(JoinNode(control, environment, node));
+  slots::NodeInfo joined;
+  const auto is_member = [&](const ClusterView& now) {
+    const slots::NodeInfo* member = FindByAddress(*now.map, node);
+    // It may call itself by another address than the user does.
+    for (const slots::NodeInfo& each : now.map->data().nodes) {
+      if (member == nullptr && before.map->FindNode(each.id) == nullptr) member = &each;
+    }
+    if (member != nullptr) joined = *member;
+    // A node that joins just after its start creates its shard only afterwards.
+    return joined.arbiter || !joined.shard.is_zero();
+  };
+  RETURN_IF_ERROR(AwaitView(control, environment, "the joining", is_member, kSettleTimeout));
+  return joined;
 }
 
 }  // namespace slotmesh::admin

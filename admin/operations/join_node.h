@@ -15,6 +15,11 @@ absl::Status JoinNode(ClusterControl& control, const OperationEnvironment& envir
 // Neither waits for the outcome nor reports a failure.
 void BeginJoin(ClusterControl& control, const NodeAddress& node);
 
+// Reports the join to a formed cluster, performs it, and waits until the node has a role.
+absl::StatusOr<slots::NodeInfo> AdmitNode(ClusterControl& control,
+                                          const OperationEnvironment& environment,
+                                          const NodeAddress& node);
+
 }  // namespace slotmesh::admin
 
 #endif  // SLOTMESH_ADMIN_OPERATIONS_JOIN_NODE_H_

@@ -23,18 +23,9 @@ using slots::NodeId;
 using slots::NodeInfo;
 using slots::ShardId;
 using slots::ShardInfo;
-using slots::SlotMap;
 
 // A client can create a database on a shard while it is being drained.
 constexpr int kDrainPassesMax = 3;
-
-const NodeInfo* FindByAddress(const SlotMap& map, const NodeAddress& address) {
-  for (const NodeInfo& node : map.data().nodes) {
-    const bool same = node.ip == address.host || node.hostname == address.host;
-    if (same && (node.port == address.port || node.tls_port == address.port)) return &node;
-  }
-  return nullptr;
-}
 
 bool IsPrimary(const ShardInfo* shard, const NodeId& node) {
   return shard != nullptr && shard->primary == node;
@@ -94,30 +85,31 @@ absl::Status CannotDrain(const ClusterView& view, const ShardInfo& shard) {
       name, " --accept-data-loss"));
 }
 
+// Waits for LeaderIsSteady(), at most for kDoubtTimeout, unless a hand-over would fail anyway.
+absl::Status AwaitSteadyLeader(ClusterControl& control, const OperationEnvironment& environment) {
+  const auto is_over = [&](const ClusterView& view) {
+    const ShardInfo* const shard = view.map->ShardOf(view.myself);
+    return environment.rehearses || !view.ledger.has_majority || shard == nullptr ||
+           !CheckServing(view, *shard).ok() || LeaderIsSteady(view);
+  };
+  const absl::Status status =
+      AwaitView(control, environment, "the wait for the leader", is_over, kDoubtTimeout);
+  return absl::IsCancelled(status) ? status : absl::OkStatus();
+}
+
+std::string DescribeGrowth(const slots::SlotMapData& map) {
+  const auto empty =
+      std::ranges::count_if(map.shards, [](const ShardInfo& shard) { return shard.slots.empty(); });
+  const std::string next =
+      StrCat(", with ", Counted(empty, "shard"), " without slots (next: slotmesh rebalance)");
+  return StrCat("the cluster has ", map.nodes.size(), " members", empty == 0 ? "" : next);
+}
+
 bool IsUnreachable(PrimaryHealth health) {
   return health == PrimaryHealth::kDown || health == PrimaryHealth::kSuspected;
 }
 
 }  // namespace
-
-absl::StatusOr<NodeInfo> Operations::Admit(const NodeAddress& node) {
-  ASSIGN_OR_RETURN(const ClusterView before, control_.View());
-  environment_.Report("join", StrCat("joining ", ToText(node)));
-  RETURN_IF_ERROR(JoinNode(control_, environment_, node));
-  NodeInfo joined;
-  const auto is_member = [&](const ClusterView& now) {
-    const NodeInfo* member = FindByAddress(*now.map, node);
-    // It may call itself by another address than the user does.
-    for (const NodeInfo& each : now.map->data().nodes) {
-      if (member == nullptr && before.map->FindNode(each.id) == nullptr) member = &each;
-    }
-    if (member != nullptr) joined = *member;
-    // A node that joins just after its start creates its shard only afterwards.
-    return joined.arbiter || !joined.shard.is_zero();
-  };
-  RETURN_IF_ERROR(WaitUntil("the joining", is_member));
-  return joined;
-}
 
 absl::Status Operations::AddNode(const NodeAddress& node, const std::string& replica_of,
                                  bool accept_data_loss) {
@@ -129,7 +121,7 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     if (!found.ok()) return found.status();
     shard = *found;
   }
-  ASSIGN_OR_RETURN(const NodeInfo joined, Admit(node));
+  ASSIGN_OR_RETURN(const NodeInfo joined, AdmitNode(control_, environment_, node));
   if (auto status = CloseBus(); !status.ok()) return status;
   if (!shard.has_value()) {
     const char* const next =
@@ -149,21 +141,15 @@ absl::Status Operations::AddNodes(const std::vector<NodeAddress>& nodes,
                                   std::optional<size_t> replicas) {
   RoleRunner roles(control_, environment_, "slotmesh add-node");
   if (replicas.has_value()) RETURN_IF_ERROR(roles.AwaitRest());
-  for (const NodeAddress& node : nodes) RETURN_IF_ERROR(Admit(node).status());
+  for (const NodeAddress& node : nodes)
+    RETURN_IF_ERROR(AdmitNode(control_, environment_, node).status());
   RETURN_IF_ERROR(CloseBus());
   if (replicas.has_value()) {
     if (!environment_.rehearses) RETURN_IF_ERROR(roles.AwaitRest());
     RETURN_IF_ERROR(roles.Run({.replicas = replicas, .evens_all_primaries = false}).status());
   }
   ASSIGN_OR_RETURN(const ClusterView view, control_.View());
-  const auto empty = std::ranges::count_if(
-      view.map->data().shards, [](const ShardInfo& shard) { return shard.slots.empty(); });
-  const std::string next =
-      StrCat(", with ", Counted(empty, "shard"), " without slots (next: slotmesh rebalance)");
-  environment_.Report(
-      "done",
-      StrCat("the cluster has ", view.map->data().nodes.size(), " members", empty == 0 ? "" : next),
-      true);
+  environment_.Report("done", DescribeGrowth(view.map->data()), true);
   return absl::OkStatus();
 }
 
@@ -394,16 +380,6 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
   return absl::OkStatus();
 }
 
-absl::Status Operations::AwaitSteadyLeader() {
-  const auto is_over = [&](const ClusterView& view) {
-    const ShardInfo* const shard = view.map->ShardOf(view.myself);
-    return environment_.rehearses || !view.ledger.has_majority || shard == nullptr ||
-           !CheckServing(view, *shard).ok() || LeaderIsSteady(view);
-  };
-  const absl::Status status = WaitUntil("the wait for the leader", is_over, kDoubtTimeout);
-  return absl::IsCancelled(status) ? status : absl::OkStatus();
-}
-
 absl::Status Operations::Failover(bool force, bool accept_data_loss) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
@@ -413,7 +389,7 @@ absl::Status Operations::Failover(bool force, bool accept_data_loss) {
   };
   if (!leads(*view)) {
     RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion(self));
-    if (!force) RETURN_IF_ERROR(AwaitSteadyLeader());
+    if (!force) RETURN_IF_ERROR(AwaitSteadyLeader(control_, environment_));
     environment_.Report("failover", force ? "taking over" : "asking the primary to make way");
     auto status = control_.Failover(force, accept_data_loss, kStepTimeout);
     if (!status.ok()) return status;

@@ -82,8 +82,6 @@ class Operations {
 
  private:
   absl::Status JoinAll(const std::vector<NodeAddress>& nodes);
-  // Joins the node to a formed cluster, and waits until it has a role.
-  absl::StatusOr<slots::NodeInfo> Admit(const NodeAddress& node);
   // ClusterControl::CloseBus. A member of an older version causes only a warning.
   absl::Status CloseBus();
   // The members in the order in which they are dealt out, and what each becomes.
@@ -110,8 +108,6 @@ class Operations {
   absl::Status DrainShard(const slots::ShardId& id);
   absl::StatusOr<Plan> PlanToEmpty(const ClusterView& view, const slots::ShardInfo& shard);
   absl::Status GiveUpShard(const ClusterView& view, const slots::ShardInfo& shard);
-  // Waits for LeaderIsSteady(), at most for kDoubtTimeout, unless a hand-over would fail anyway.
-  absl::Status AwaitSteadyLeader();
   // The view once no primary is suspected or restarting, or after kDoubtTimeout.
   absl::StatusOr<ClusterView> SettledView();
   // Asks the serving primaries for the sizes of their data.

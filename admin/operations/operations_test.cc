@@ -1,6 +1,7 @@
 #include "admin/operations/operations.h"
 
 #include "admin/view/testing/fake_control.h"
+#include "admin/view/testing/test_view.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 
@@ -321,6 +322,17 @@ TEST_F(OperationsTest, DeadNodeWithSlotsIsNotDrained) {
   control.health_[TestNode(2)] = NodeHealth::kFailed;
   EXPECT_THAT(Message(Make(control).RemoveNode("127.0.0.1:7001")), HasSubstr("is down"));
   EXPECT_TRUE(control.moves_.empty());
+}
+
+TEST_F(OperationsTest, AHandOverWaitsWhileTheLeaderIsNew) {
+  TestView test(/*replicas=*/true);
+  std::swap(test.map.shards[0].primary, test.map.shards[0].replicas[0]);
+  test.map.shards[0].in_sync = {TestNode(4)};
+  FakeControl control(test.map);
+  control.new_leader_views_ = 20;
+  const absl::Time start = now_;
+  EXPECT_EQ(Make(control).Failover(false, false), absl::OkStatus());
+  EXPECT_LT(now_ - start, kDoubtTimeout);
 }
 
 TEST_F(OperationsTest, FailoverEndsWhenTheReplicaIsThePrimary) {

@@ -119,6 +119,8 @@ std::optional<Exchange> RoleLayout::BestExchange(
 }
 
 std::vector<slots::ShardId> ShardsToSeparate(const ClusterView& view) {
+  // Slots without an owner are an outage, which any shard may end.
+  if (view.map->assigned_slots() < slots::kSlotCount) return {};
   const RoleLayout layout = RoleLayout::Of(view);
   std::vector<slots::ShardId> found;
   for (size_t i = 0; i < layout.shards.size(); ++i) {

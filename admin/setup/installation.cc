@@ -95,7 +95,8 @@ absl::StatusOr<Installation> PlanInstallation(const Installation& current,
   if (next.nodes() == 0) next.set_nodes(DefaultNodes(next, capacity));
   if (next.bundle().host().arbiter() && next.nodes() != 1)
     return absl::InvalidArgumentError("an arbiter's machine runs one node");
-  if (next.nodes() > current.nodes()) next.set_joined(false);
+  const bool was_added = next.bundle().host().joins() && !current.bundle().host().joins();
+  if (next.nodes() > current.nodes() || was_added) next.set_joined(false);
   RETURN_IF_ERROR(CheckShare(current, next, options.accepts_evictions));
   return next;
 }

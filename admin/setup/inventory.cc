@@ -104,7 +104,7 @@ Cluster NewCluster(const std::string& name, uint32_t port, Passwords* passwords)
   }
   cluster.set_replica_user(kReplicaUser);
   cluster.set_replica_password(passwords->extract(kReplicaUser).mapped());
-  cluster.set_machine_password(passwords->extract(kMachineUser).mapped());
+  cluster.set_machine_password((*passwords)[kMachineUser]);
   return cluster;
 }
 

@@ -97,6 +97,31 @@ TEST_F(MemberRoleTest, Safety11AReplyIsSafeOnceTheReplicaHasAcknowledgedIt) {
   EXPECT_TRUE(primary_.role.IsSafe(100));
 }
 
+TEST_F(MemberRoleTest, Safety11AnExcusedReplicaCountsUntilTheLedgerHasTakenItOut) {
+  MakeSynced(1);
+  SyncedWrites& writes = primary_.synced_writes;
+  const auto never = [] { return false; };
+  writes.SetHooks({.ask = [] {}, .ask_now = [] {}, .holds_replies = never, .hands_over = never});
+  const auto copies_after = [&](int64_t millis) {
+    for (; millis > 0; millis -= 100) {
+      Advance(100);
+      writes.OnProgress(IdOf(2), /*boot=*/1, 99);
+      writes.Tick();
+      Settle();
+    }
+    return primary_.role.InSyncCopies();
+  };
+  EXPECT_FALSE(writes.Excuse(IdOf(2))) << "min-in-sync needs it";
+  primary_.Configure("min-in-sync", "1");
+  EXPECT_FALSE(writes.Excuse(IdOf(1)));
+  EXPECT_TRUE(writes.Excuse(IdOf(2)));
+  EXPECT_FALSE(writes.IsSafe(100));
+  EXPECT_EQ(copies_after(100), 1);
+  EXPECT_TRUE(writes.IsSafe(100));
+  EXPECT_EQ(copies_after(SyncedWrites::kExcusedMillis - 1000), 1);
+  EXPECT_EQ(copies_after(2000), 2) << "it has not stopped after all";
+}
+
 TEST_F(MemberRoleTest, Safety14ARestartedPrimaryGivesNoCopyUntilItHasResumedItsShard) {
   EXPECT_TRUE(primary_.role.GivesCopies());
   EXPECT_FALSE(replica_.role.GivesCopies());

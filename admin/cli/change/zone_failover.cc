@@ -42,10 +42,7 @@ std::string RiskOfPromoting(const wire::Node& replica, const wire::FailoverState
 }  // namespace
 
 absl::Status ZoneFailover::Poll() {
-  ASSIGN_OR_RETURN(wire::ClusterStatus status, environment_.status());
-  if (status.leader() != status_.leader() || status.term() != status_.term())
-    leader_seen_ = environment_.now();
-  status_ = std::move(status);
+  ASSIGN_OR_RETURN(status_, environment_.status());
   Members asked = SortedByAddress(status_);
   // With force, a member that the entry does not hear may still serve behind a partition.
   std::erase_if(asked, [&](const wire::Node* member) {
@@ -270,15 +267,10 @@ absl::Status ZoneFailover::Promote(const Members& successors) {
 }
 
 absl::Status ZoneFailover::HandOver() {
-  // The votes follow each new primary, which may replace the leader. A new leader commits no
-  // hand-over for a node timeout (SAFETY 6), during which the shard's writes would pause.
-  const auto leader_is_steady = [&] {
-    RETURN_IF_ERROR(CheckVotesHaveSettled());
-    if (environment_.now() >= leader_seen_ + node_timeout_) return absl::OkStatus();
-    return ZoneObstacle("the ledger's leader is new");
-  };
   for (size_t left = Outgoing().size(); left > 0; --left) {
-    Await(leader_is_steady).IgnoreError();  // The hand-over is safe without it.
+    // The votes follow each new primary, which may replace the leader. No hand-over depends on
+    // that.
+    Await([&] { return CheckVotesHaveSettled(); }).IgnoreError();
     RETURN_IF_ERROR(CheckCanHandOver());
     const Members outgoing = Outgoing();
     if (outgoing.empty()) break;

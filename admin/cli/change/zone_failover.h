@@ -105,7 +105,6 @@ class ZoneFailover {
   std::map<std::string, wire::FailoverStateReply> states_;  // By id.
   std::set<std::string> lost_;  // The ids of outside members that were silent in Prepare().
   absl::Duration node_timeout_;
-  absl::Time leader_seen_;  // When a poll first showed the ledger's present leader and term.
   ZoneOutcome outcome_;
 };
 

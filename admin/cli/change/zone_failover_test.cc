@@ -68,7 +68,6 @@ struct TwoSites {
   }
   // Each promotion causes an election.
   void Promote(const wire::Node& replica) {
-    youngest_leader = std::min(youngest_leader, now - std::exchange(elected, now));
     status.set_term(status.term() + 1);
     SetRole(At(PrimaryOf(status, replica.shard())->id()), false);
     SetRole(At(replica.id()), true);
@@ -109,15 +108,12 @@ struct TwoSites {
   std::vector<std::string> changes;
   size_t changes_max = SIZE_MAX;
   absl::Time now;
-  absl::Time elected;
-  absl::Duration youngest_leader = absl::InfiniteDuration();  // At a promotion.
 };
 
-TEST(ZoneFailoverTest, HandsOverUnderASteadyLeaderAndSetsTheDirectiveLast) {
+TEST(ZoneFailoverTest, HandsOverTheLeadersShardLastAndThenSetsTheDirective) {
   TwoSites sites;
   EXPECT_EQ(sites.Error(/*force=*/false), "");
   EXPECT_THAT(sites.changes, ElementsAre("b2", "b1", "b0", "no", "no", "no", "yes", "yes", "yes"));
-  EXPECT_GE(sites.youngest_leader, TwoSites::kTimeout);
 }
 
 TEST(ZoneFailoverTest, TheZonesOfThePrimariesOnlySetTheDirective) {

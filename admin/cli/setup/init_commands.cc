@@ -17,6 +17,7 @@
 #include "admin/setup/ports.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
+#include "slots/base/text_file.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -146,6 +147,10 @@ class InitRun {
     cluster().set_replica_password(values["masterauth"]);
     std::vector<std::string> users;
     for (const node::ReplyValue& line : listing.elements) users.push_back(line.text);
+    // The cluster has only a hash of this password.
+    const std::string machine_password =
+        ReadFirstLine(folder_.File(StrCat(setup::kMachineUser, ".password"))).value_or("");
+    if (!machine_password.empty()) cluster().set_machine_password(machine_password);
     setup::AdoptUsers(users, &cluster());
     live_ = members.status();
     return absl::OkStatus();

@@ -63,6 +63,20 @@ absl::Status ChangeWithProgress(AdminClient& member, const AdminClient::Message&
   });
 }
 
+std::string AdviceForFounder(const setup::Bundle& bundle) {
+  const std::string& name = bundle.cluster().name();
+  std::string text =
+      StrCat("The nodes belong to no cluster yet. Once all hosts run: slotmesh create --profile ",
+             name, "\n");
+  if (!bundle.cluster().has_replicas()) return text;
+  const std::string& host = bundle.host().name();
+  return StrCat(text,
+                "If only this host has lost its files, remove its former members with slotmesh "
+                "remove-node, and install the bundle of: slotmesh init ",
+                name, " --remove-host ", host, " --add-host ", host,
+                bundle.host().zone().empty() ? "" : "=", bundle.host().zone(), "\n");
+}
+
 absl::Status GrowCluster(ClusterClient& cluster, const setup::Bundle& bundle,
                          const ConnectOptions& connect, const CliEnvironment& environment) {
   wire::AddNodesRequest add;
@@ -94,9 +108,7 @@ absl::Status JoinMachine(const setup::Installation& installation, ConnectOptions
     return ChangeWithProgress(*first.client, form, environment);
   }
   if (absl::IsNotFound(cluster.status()) && !bundle.host().joins()) {
-    environment.out(StrCat(
-        "The nodes belong to no cluster yet. Once all hosts run, use slotmesh create --profile ",
-        bundle.cluster().name(), ".\n"));
+    environment.out(AdviceForFounder(bundle));
     return absl::OkStatus();
   }
   const absl::Status grown =

@@ -37,6 +37,7 @@ class FakeControl : public ClusterControl {
                       .clients = 5,
                       .commands_per_second = 1234};
       if (node.id == view.myself) state.report->leader_term = 3;
+      state.report->Set(Symptom::kNewLeader, new_leader_views_ > 0);
       state.measured = true;
       state.heard_ago = absl::Milliseconds(350);
       if (std::count(copied_.begin(), copied_.end(), node.id) > 0) state.replication_offset = 100;
@@ -51,6 +52,7 @@ class FakeControl : public ClusterControl {
     }
     view.databases = databases_;
     view.namespaces = namespaces_;
+    new_leader_views_ = std::max(0, new_leader_views_ - 1);
     view.ledger = {.leader = TestNode(1), .term = 3, .index = 42};
     return view;
   }
@@ -63,6 +65,7 @@ class FakeControl : public ClusterControl {
       if (health_.contains(shard.primary) && !force) {
         return absl::FailedPreconditionError("Master is down or failed");
       }
+      if (new_leader_views_ > 0 && !force) return absl::InternalError("writes would pause");
       if (keeps_primary_) return absl::OkStatus();
       std::swap(*self, shard.primary);
       shard.in_sync = {TestNode(1)};
@@ -345,8 +348,9 @@ class FakeControl : public ClusterControl {
   int polls_per_move_ = 2;
   int abort_move_ = 0;  // The move of this number is aborted.
   absl::Status view_error_;
-  int unavailable_ = 0;  // So many calls fail first.
-  int restarting_ = 0;   // So many moves cannot begin, behind those.
+  int unavailable_ = 0;       // So many calls fail first.
+  int restarting_ = 0;        // So many moves cannot begin, behind those.
+  int new_leader_views_ = 0;  // So many views show a leader that is new.
   bool forget_moves_ = false;
   bool fail_assignment_ = false;  // The next assignment of slots fails.
   bool keeps_primary_ = false;    // A primary that is asked to make way does not.
