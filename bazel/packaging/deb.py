@@ -30,6 +30,7 @@ def _template_unit() -> str:
     for pattern, replacement in (
         (r"\A(#.*\n)+", "# A cluster node on a given port: systemctl enable --now slotmesh@7000\n"),
         (r"^Description=.*", "Description=slotmesh cluster node on port %i"),
+        (r"^After=.*", r"\g<0>\nPartOf=slotmesh.target"),
         (r"^(StateDirectory|WorkingDirectory)=.*", r"\g<0>/%i"),
         (r"^RuntimeDirectory=.*", r"\g<0>-%i"),
         (r"^ExecStart=", r"ExecStartPre=/usr/libexec/slotmesh/configure-node %i\n\g<0>"),
@@ -45,6 +46,7 @@ def _add_service(root: Path) -> None:
     units = root / "usr/lib/systemd/system"
     files.copy(_NODE_UNIT, units / _NODE_UNIT.name)
     files.write(units / "slotmesh@.service", _template_unit())
+    files.copy(_DEBIAN / "slotmesh.target", units / "slotmesh.target")
     files.copy(_DEBIAN / "configure-node", root / "usr/libexec/slotmesh/configure-node", 0o755)
     # These are conffiles. If a release changes one, even in a comment, dpkg interrupts the upgrade
     # of every user who has edited it.
