@@ -20,7 +20,8 @@ _LAST = 2760
 FIXED = range(1100, _FIRST)
 _FIXED_SECONDS = 600  # As long as another run of the same test may take.
 SINGLE_PORT_OFFSET = 20000
-_OFFSETS = (0, 10000, SINGLE_PORT_OFFSET, 30000)
+_MACHINE_HTTP_OFFSET = 5000  # Of the nodes that `slotmesh machine up` starts.
+_OFFSETS = (0, _MACHINE_HTTP_OFFSET, 10000, SINGLE_PORT_OFFSET, 30000)
 # A node's folder is named after its port. A process uses every port before it repeats one, so that
 # a new node does not find the files of an earlier test.
 _COUNT = _LAST + 1 - _FIRST

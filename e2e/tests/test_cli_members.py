@@ -244,8 +244,10 @@ class JsonTest(CliTest):
             self.succeeds(command, self.path("backups"))
         self.succeeds("reshard", "--to", first.port, "--slots", 1, "--yes")
         self.succeeds("rebalance", "--yes")
+        self.succeeds("rebalance", "--roles", "--yes")
         self.run_members(first, second, third)
         self.run_dev()
+        self.run_machine()
         self.run_shared_config()
         self.assertEqual(self.covered, self.subcommands())
 
@@ -318,7 +320,7 @@ class JsonTest(CliTest):
         fourth, fifth = (self.start(Node(self.settings, self.folder)) for _ in range(2))
         self.variables["SLOTMESH_NODE"] = third.address
         self.succeeds("replace-node", first.port, fourth.address, "--yes")
-        self.cli("add-node", fifth.address, "--replica-of", third.port)
+        self.succeeds("add-node", fifth.address, "--replicas", 2)
         wait_until(lambda: [row["voter"] for row in self.json("nodes")["nodes"]] == [True] * 3,
                    60, "all three members vote", pause=0.2)
         self.succeeds("rolling-restart", "--yes")
@@ -327,6 +329,19 @@ class JsonTest(CliTest):
         wait_until(lambda: self.json("status")["state"] == "fail", 30, "the majority is gone",
                    pause=0.2)
         self.succeeds("recover-quorum", "--yes")
+
+    def run_machine(self):
+        address = self.unused_address()
+        host, port = address.split(":")
+        self.variables["XDG_CONFIG_HOME"] = self.path("config")
+        [bundle] = self.succeeds("init", "one", "--host", host, "--port", port, "--nodes", 1,
+                                 "--dir", self.path("one"))["bundles"]
+        folder = ["--dir", self.path("machine")]
+        self.addCleanup(self.cli, "machine", "stop", "--force", *folder)
+        started = self.succeeds("machine up", bundle, *folder,
+                                "--server-binary", self.settings.node_binary)
+        self.assertEqual(started["nodes"], [address])
+        self.assertEqual(self.succeeds("machine stop", *folder)["stopped"], [address])
 
     def run_dev(self):
         address = self.unused_address()

@@ -100,6 +100,7 @@ class DryRunTest(SharedConfigTest):
         self.rehearse_copies()
         self.rehearse_calls(spare)
         self.rehearse_dev()
+        self.rehearse_machine()
         self.assertEqual(self.catalog(), before)
         self.rehearse_backups()
         # The test of an outage has these two.
@@ -109,6 +110,9 @@ class DryRunTest(SharedConfigTest):
         replica = self.cluster.replica_of(first)
         self.would(f"^remove 1 key .*; add .*; make .* a replica of {second.address}$", "add-node",
                    spare.address, "--replica-of", second.port, "--accept-data-loss")
+        self.would(f"^remove 1 key .*; add .*; make {spare.address} a replica", "add-node",
+                   spare.address, "--replicas", 2, "--accept-data-loss")
+        self.would("^$", "rebalance", "--roles")  # test_placement.py has plans with steps.
         self.would(f"promote {spare.address} .*; remove {first.address}", "replace-node",
                    first.port, spare.address, "--accept-data-loss")
         self.would("^move 8192 slots and 2 whole databases$", "drain", first.port)
@@ -152,6 +156,8 @@ class DryRunTest(SharedConfigTest):
 
     def rehearse_refusals(self, first: Node, spare: Node) -> None:
         self.refuses(1, "add-node", spare.address)
+        self.refuses(1, "add-node", spare.address, "--replicas", 1)
+        self.refuses(2, "rebalance", "--roles", "--by", "memory")
         self.refuses(2, "reshard", "--to", first.port, "--slots", 9000)
         self.refuses(1, "database", "create", 1)
         self.refuses(2, "database", "create", 2, "--maxmemory-policy", "lru")
@@ -208,6 +214,22 @@ class DryRunTest(SharedConfigTest):
                    "--wipe")
         self.assertEqual(self.json("dev", "down", "--dir", folder)["stopped"], [address])
         self.would("^start .*their files hold$", "dev up", *up, "--port", lease.port)
+
+    def rehearse_machine(self) -> None:
+        [lease] = lease_ports(1)
+        self.addCleanup(lease.release)
+        folder, address = self.path("machine"), f"127.0.0.1:{lease.port}"
+        up = ("--dir", folder, "--nodes", 1, "--server-binary", self.settings.node_binary)
+        self.addCleanup(run, [self.settings.cli_binary, "machine", "stop", "--dir", folder,
+                              "--force"], check=False)
+        self.refuses(1, "machine", "up", *up, "--port", self.nodes[0].port)
+        self.refuses(1, "machine", "stop", "--dir", folder)
+        self.would(f"^write .*; start {address} ", "machine up", *up, "--port", lease.port)
+        self.assertFalse(os.path.exists(folder))
+        self.tool("machine", "up", *up, "--port", lease.port)
+        self.would("^$", "machine up", *up)
+        self.would(f"^stop {address}$", "machine stop", "--dir", folder)
+        self.assertEqual(self.json("machine", "stop", "--dir", folder)["stopped"], [address])
 
     def rehearse_backups(self) -> None:
         repository = os.path.join(self.home, "backups")

@@ -36,6 +36,8 @@ ANYBODY = {"admin", "app", "reader", "nobody"}
 # They ask no node of a given cluster.
 LOCAL = {"help", "version", "completion", "check-rdb", "check-aof", "pod-zone", "dev up",
          "dev down", "backup list", "backup verify"}
+# Their logins come from the files of `init`, so the right to read those files decides.
+BY_FILES = {"init", "machine up", "machine stop"}
 READING = {
     "status": (USERS, ""),
     "nodes": (USERS, ""),
@@ -97,6 +99,11 @@ CHANGING = {
     "config reset": (ADMINISTRATOR, "timeout"),
     "config clear": (ADMINISTRATOR, ""),
     "secret rotate": (ADMINISTRATOR, ""),
+}
+# These options select another RPC.
+VARIANTS = {
+    "add-node --replicas 1": (ADMINISTRATOR, "{spare}"),
+    "rebalance --roles": (ADMINISTRATOR, ""),
 }
 # With http-auth. The console's files are like "/".
 ROUTES = {
@@ -182,7 +189,7 @@ class RightsTest(GuardedClusterTest):
                        environment={**self.variables, **self.pod_variables})
 
     def test_each_subcommand_has_a_decision(self):
-        self.assertEqual({*LOCAL, *READING, *CHANGING}, self.subcommands())
+        self.assertEqual({*LOCAL, *BY_FILES, *READING, *CHANGING}, self.subcommands())
 
     def test_a_reading_subcommand_serves_only_its_users(self):
         names = self.arguments()
@@ -212,7 +219,8 @@ class RightsTest(GuardedClusterTest):
         self.cli("database", "create", 0, "--owner", "tenant", "--isolated")
         self.addCleanup(self.cli, "database", "delete", 0, "--owner", "tenant", "--yes")
         before = self.state()
-        for (command, (allowed, words)), user in product(CHANGING.items(), sorted(ANYBODY)):
+        changes = CHANGING | VARIANTS
+        for (command, (allowed, words)), user in product(changes.items(), sorted(ANYBODY)):
             with self.subTest(command=command, user=user):
                 option = "--dry-run" if user in allowed else "--yes"
                 code, output = self.attempt(user, f"{command} {option} {words.format(**names)}")
@@ -278,7 +286,8 @@ class ActingUserTest(GuardedClusterTest):
         run([self.settings.cli_binary, "create", node.address])
         node.call("SET", "key", "value")
         self.act_as("reader")
-        self.cli("add-node", node.address, "--accept-data-loss", code=REFUSED)
+        for options in ((), ("--replicas", 1)):
+            self.cli("add-node", node.address, *options, "--accept-data-loss", code=REFUSED)
         self.assertEqual(node.call("GET", "key"), b"value")
 
     def test_a_hidden_config_keeps_everybody_out_who_lacks_the_secret(self):
