@@ -4,6 +4,7 @@ import itertools
 import os
 import shutil
 import threading
+import time
 import unittest
 
 from harness.clients import Traffic
@@ -145,6 +146,45 @@ class UpgradeTest(E2eTest):
             "reshard", "--to", new.port, "--slots", 5, "--dry-run", node=old))
         self.assertIn("would move", cluster.slotmesh("drain", old.port, "--dry-run", node=new))
         self.assertEqual(cluster.owners(), owners)
+
+    def test_the_votes_follow_cluster_machine_only_after_the_last_upgrade(self) -> None:
+        """Leaders of two releases would otherwise undo each other's choice of voters."""
+        cluster = Cluster(self.settings, self.path("votes"), 3, {"appendonly": "yes"})
+        self.start_released(cluster)
+        primaries = set(cluster.nodes)
+        for _ in range(3):
+            cluster.nodes.append(node := Node(self.settings, self.path("votes")))
+            self.install(node, self.settings.old_node_binary)
+            node.start()
+            node.call("CLUSTER", "MEET", cluster.nodes[0].host, cluster.nodes[0].port)
+        cluster.wait_healthy()
+
+        def voters() -> set[Node]:
+            rows = json_in(cluster.slotmesh("nodes", "-o", "json"))["nodes"]
+            return {cluster.node_of(row["port"]) for row in rows if row["voter"]}
+
+        def await_five(of_primaries: int) -> set[Node]:
+            return wait_until(
+                lambda: len(now := voters()) == 5 and len(now & primaries) == of_primaries and now,
+                SECONDS, f"five members vote, {of_primaries} of them primaries", pause=0.2)
+
+        for node, machine in zip(cluster.nodes, "aaabbc", strict=True):
+            node.options["cluster-machine"] = machine
+        # The member without a vote stays old, so that a new one leads.
+        before = await_five(3)
+        [last] = set(cluster.nodes) - before
+        for node in before:
+            self.restart(node, self.settings.node_binary)
+        mixed = await_five(3)  # A slow restart may have cost a member without slots its vote.
+        end = time.monotonic() + 4 * int(last.options["cluster-node-timeout"]) / 1000
+        while time.monotonic() < end:
+            self.assertEqual(voters(), mixed)
+            time.sleep(0.2)
+        for words in (("rebalance", "--roles"), ("add-node", last.address, "--replicas", 1)):
+            self.assertIn("older release",
+                          attempt(self.settings.cli_binary, "--node", last.address, *words)[1])
+        self.restart(last, self.settings.node_binary)
+        await_five(2)
 
     def test_users_are_shared_exactly_when_every_member_knows_how(self) -> None:
         cluster = Cluster(self.settings, self.path("shared"), 3, {"appendonly": "yes"})
