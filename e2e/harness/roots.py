@@ -26,7 +26,7 @@ _OPTIONS = (
     "--mode=root",
     "--skip=cleanup/apt",
     '--customize-hook=chroot "$1" apt-get install -y --download-only adduser debconf libssl3'
-    " libcurl4",
+    " libcurl4 systemd",
     f'--customize-hook=echo "user:x:1000:1000::{HOME}:/bin/sh" >>"$1/etc/passwd"',
     '--customize-hook=echo "user:x:1000:" >>"$1/etc/group"',
     f'--customize-hook=install -d -o 1000 -g 1000 "$1{HOME}"',
