@@ -127,6 +127,15 @@ class RebalanceRolesTest(RolesTest):
         self.assertNotIn("--roles", self.tool("rolling-restart", "--yes"))
         self.assert_well_placed(3)
 
+    def test_a_shard_that_has_lost_its_replica_is_named_and_dissolved(self):
+        self.arrange("ab", "ac", "bc")
+        for node in self.nodes[4:]:
+            self.tool("remove-node", node.address)
+        self.tool(*re.search(r"slotmesh (drain \S+)", self.tool(*ROLES))[1].split())
+        wait_until(lambda: len(self.shards()) == 2, SECONDS, "the drained primary is a replica")
+        self.assertNotIn("warning", self.tool(*ROLES, "--allow-fewer-copies"))
+        self.assert_apart(self.shards())
+
     def test_the_rights_to_replicate_and_to_fail_over_are_needed_and_suffice(self):
         self.arrange("aa", "ab", "bc", free="c")
         user = ("users", "set", "placer", "reset", "on", ">pw", "+info", "+cluster|nodes")
@@ -296,3 +305,30 @@ class WaitingRolesTest(RolesTest):
         self.settled()
         self.tool(*ROLES)
         self.assert_well_placed(3)
+
+
+@slotmesh_only("its placement")
+class HandOverTargetTest(PlacementTest):
+    def setUp(self):
+        super().setUp()
+        addresses = self.start("abc")
+        for node in self.nodes:  # All replicas seem to have one address, as behind NAT.
+            node.call("CONFIG", "SET", "replica-announce-ip", "127.0.0.1",
+                      "replica-announce-port", self.nodes[0].port)
+        self.tool("create", *addresses, "--replicas", 2)
+
+    def test_the_replica_that_asks_takes_over(self):
+        for number in (2, 1, 0, 1, 2, 0):
+            self.settled()
+            self.tool("failover", self.nodes[number].address, "--promote")
+
+    def test_a_shutdown_prefers_a_replica_that_is_no_standby(self):
+        primary, other, standby = self.nodes
+        standby.call("CONFIG", "SET", "cluster-replica-no-failover", "yes")
+        for _ in range(2):  # In the second round, the standby has the older link.
+            self.settled()
+            primary.call("CONFIG", "SET", "shutdown-on-sigterm", "failover")
+            primary.stop()
+            primary.start()
+            self.assertIs(self.settled()[0][0], other)
+            primary, other = other, primary

@@ -135,8 +135,17 @@ std::optional<ledger::NodeBoot> MemberRole::FindReplica(const ReplicaAddress& re
 
 bool MemberRole::MayTakeOver(const ReplicaAddress& replica) const {
   const std::optional<ledger::NodeBoot> taker = FindReplica(replica);
-  return taker.has_value() &&
-         MayBePromoted(*state_.picture().decided, *state_.self_shard(), *taker);
+  if (!taker.has_value()) return false;
+  const ledger::View& view = *state_.picture().decided;
+  const slots::ShardInfo& shard = *state_.self_shard();
+  // A shutdown hands over to a standby, which may be at a far site, only as the last resort.
+  const auto is_preferred = [&](const slots::NodeId& id) {
+    return state_.IsUp(id) && MayBePromotedUnasked(view, shard, *state_.map().FindNode(id));
+  };
+  const bool yields = state_.map().FindNode(taker->node)->labels.no_failover &&
+                      deps_.replication.failover().chooses_target() &&
+                      std::ranges::any_of(shard.replicas, is_preferred);
+  return !yields && MayBePromoted(view, shard, *taker);
 }
 
 bool MemberRole::HandOver(const ReplicaAddress& replica, std::function<void(bool)> done) {

@@ -15,6 +15,12 @@ constexpr int64_t kModuleWritersMillis = 1000;
 // Redis, Valkey and older nodes acknowledge a GETACK's own bytes only a second later.
 constexpr int64_t kWholeStreamMillis = 100;
 
+// Behind NAT, replicas on different machines may have the same address and port.
+bool IsSameReplica(const ReplicaAddress& a, const ReplicaAddress& b) {
+  if (!a.node.is_zero() && !b.node.is_zero()) return a.node == b.node;
+  return a.host == b.host && a.port == b.port;
+}
+
 }  // namespace
 
 Failover::Target AddressOfReplica(const Replica& replica) {
@@ -49,10 +55,7 @@ uint64_t Failover::OffsetToReach() const {
 Replica* Failover::FindTarget() const {
   for (Replica* replica : env_.replicas.List()) {
     const Target address = AddressOfReplica(*replica);
-    if (request_.target.has_value() &&
-        (address.host != request_.target->host || address.port != request_.target->port)) {
-      continue;
-    }
+    if (request_.target.has_value() && !IsSameReplica(address, *request_.target)) continue;
     const bool online = replica->state() == Replica::State::kOnline;
     if (online && replica->acknowledged() >= OffsetToReach() &&
         env_.engine.role->MayTakeOver(address)) {
@@ -75,10 +78,7 @@ std::string Failover::Begin(const Request& request) {
   if (request.target.has_value()) {
     const Replica* found = nullptr;
     for (const Replica* replica : env_.replicas.List()) {
-      const Target address = AddressOfReplica(*replica);
-      if (address.host == request.target->host && address.port == request.target->port) {
-        found = replica;
-      }
+      if (IsSameReplica(AddressOfReplica(*replica), *request.target)) found = replica;
     }
     if (found == nullptr) return "ERR FAILOVER target HOST and PORT is not a replica.";
     if (found->state() != Replica::State::kOnline) {

@@ -49,6 +49,8 @@ class Failover {
 
   State state() const { return state_; }
   bool under_way() const { return state_ != State::kNone; }
+  // True while any replica may be chosen, as in a shutdown.
+  bool chooses_target() const { return under_way() && !request_.target.has_value(); }
   // As INFO has it.
   std::string_view state_name() const;
 
