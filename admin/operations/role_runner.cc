@@ -1,5 +1,6 @@
 #include "admin/operations/role_runner.h"
 
+#include <algorithm>
 #include <optional>
 #include <vector>
 
@@ -46,6 +47,22 @@ std::optional<Unrest> FindUnrest(const ClusterView& view,
     if (std::optional<Unrest> own = UnrestOf(view, member)) found = std::move(own);
   }
   return found;
+}
+
+// A cluster without any replica is taken to be designed that way.
+void WarnOfSingleCopies(const ClusterView& view, const RoleLayout& layout,
+                        const OperationEnvironment& environment) {
+  const auto has_replica = [](const ShardCopies& shard) { return shard.members.size() > 1; };
+  if (std::ranges::none_of(layout.shards, has_replica)) return;
+  for (const ShardCopies& shard : layout.shards) {
+    if (!shard.has_slots || has_replica(shard)) continue;
+    const std::string name = AddressOf(view.map->data().nodes[shard.members.front()]);
+    environment.Report(
+        "risk",
+        StrCat("warning: ", name,
+               " is left without a replica. Add one, or dissolve its shard: slotmesh drain ",
+               name));
+  }
 }
 
 bool EveryMember(const slots::NodeInfo&) { return true; }
@@ -160,6 +177,7 @@ absl::StatusOr<size_t> RoleRunner::Run(const RoleGoal& goal) {
   ASSIGN_OR_RETURN(const ClusterView view, control_.View());
   const RolePlan plan = PlanRoles(RoleLayout::Of(view), goal);
   RETURN_IF_ERROR(CheckRemainder(view, plan.result, goal));
+  WarnOfSingleCopies(view, plan.result, environment_);
   const std::vector<slots::NodeInfo>& members = view.map->data().nodes;
   for (const RoleStep& step : plan.steps)
     RETURN_IF_ERROR(Perform(step.kind, members[step.member], members[step.primary]));

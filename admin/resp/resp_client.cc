@@ -15,6 +15,7 @@
 
 #include "admin/resp/cause.h"
 #include "node/resp/request_text.h"
+#include "slots/base/host_port.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -84,7 +85,7 @@ absl::StatusOr<RespClient> RespClient::Connect(const std::string& host, uint16_t
   freeaddrinfo(found);
   if (fd < 0) {
     return NoConnection(
-        StrCat("no node answers at ", host, ":", port, " (", std::strerror(error), ")"));
+        StrCat("no node answers at ", JoinHostPort(host, port), " (", std::strerror(error), ")"));
   }
   RespClient client(fd, std::move(tls));
   const absl::Status status = client.tls_ == nullptr ? absl::OkStatus() : client.ShakeHands();

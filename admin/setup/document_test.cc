@@ -54,7 +54,7 @@ TEST(Document, ReadsVersion1) {
           "secret": "s", "replica_user": "replica", "replica_password": "r",
           "machine_password": "m", "users": ["user app on"], "replicas": 1},
         "host": {"name": "db4", "address": "10.0.0.14", "zone": "a", "nodes": 2, "arbiter": true,
-          "joins": true, "identity": {"certificate": "C", "key": "K"}}}},
+          "added": 1, "identity": {"certificate": "C", "key": "K"}}}},
       "sha256": "fcdbe6ff89d724fe9d8a8d57a98cf7c784abe6cab12332898974bb075e82f963"})";
   constexpr char kInventory[] = R"({"version": 1, "inventory": {
       "cluster": {"name": "prod"}, "hosts": [{"name": "db1"}], "names": ["lb"],

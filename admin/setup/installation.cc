@@ -37,9 +37,10 @@ absl::Status CheckSuccessor(const Installation& current, const Bundle& bundle) {
                                                 bundle.host().address(), ", but this is ",
                                                 AddressOf(current)));
   if (given.revision() >= installed.revision()) return absl::OkStatus();
-  return absl::FailedPreconditionError(StrCat("the bundle is outdated: it has the revision ",
-                                              given.revision(), ", and this machine has ",
-                                              installed.revision()));
+  return WithAdvice(
+      absl::FailedPreconditionError("the bundle is outdated: this machine has a later one"),
+      StrCat("Use the latest bundle. If its folder is lost, run slotmesh init ", given.name(),
+             " in a copy, and then again with --renew."));
 }
 
 uint32_t DefaultNodes(const Installation& installation, const Capacity& capacity) {
@@ -95,7 +96,7 @@ absl::StatusOr<Installation> PlanInstallation(const Installation& current,
   if (next.nodes() == 0) next.set_nodes(DefaultNodes(next, capacity));
   if (next.bundle().host().arbiter() && next.nodes() != 1)
     return absl::InvalidArgumentError("an arbiter's machine runs one node");
-  const bool was_added = next.bundle().host().joins() && !current.bundle().host().joins();
+  const bool was_added = next.bundle().host().added() != current.bundle().host().added();
   if (next.nodes() > current.nodes() || was_added) next.set_joined(false);
   RETURN_IF_ERROR(CheckShare(current, next, options.accepts_evictions));
   return next;

@@ -175,6 +175,13 @@ void AdoptUsers(const std::vector<std::string>& acl_list, Cluster* cluster) {
   *cluster->mutable_users() = adopted;
 }
 
+bool AcceptsMachinePassword(const Cluster& cluster) {
+  const auto user =
+      std::ranges::find(cluster.users(), StrCat("user ", kMachineUser, " "), HeadOfUser);
+  return user != cluster.users().end() &&
+         user->find("#" + HexSha256(cluster.machine_password())) != std::string::npos;
+}
+
 std::string LayoutWarning(const Inventory& inventory) {
   std::set<std::string> zones;
   for (const Host& host : inventory.hosts()) zones.insert(host.zone());
@@ -194,7 +201,7 @@ Bundle BundleFor(const Inventory& inventory, const Host& host) {
   *bundle.mutable_cluster() = inventory.cluster();
   *bundle.mutable_host() = host;
   for (const Host& earlier : inventory.hosts()) {
-    if (!host.joins() || earlier.address() == host.address()) break;
+    if (host.added() == 0 || earlier.address() == host.address()) break;
     bundle.add_members(earlier.address());
   }
   return bundle;

@@ -40,6 +40,7 @@ absl::Status IssueMissingCertificates(absl::Time now, absl::Duration lifetime, s
 
 // Replaces the users by those of the same names in `acl_list`, a reply to ACL LIST.
 void AdoptUsers(const std::vector<std::string>& acl_list, Cluster* cluster);
+bool AcceptsMachinePassword(const Cluster& cluster);
 
 // Names a loss of one host or zone that the cluster cannot survive. Empty if there is none.
 std::string LayoutWarning(const Inventory& inventory);

@@ -78,6 +78,9 @@ int Create(const Invocation& cli, const CreateArguments& args) {
   if (!args.nodes.empty()) return FormCluster(cli, args);
   const auto nodes = NodesOfProfile(cli);
   if (!nodes.ok()) return cli.Fail(nodes.status());
+  if (args.replicas == 0)
+    cli.environment.err(
+        "slotmesh: warning: without --replicas, no shard survives the loss of its host.\n");
   const int code = FormCluster(cli, {.nodes = *nodes, .replicas = args.replicas});
   if (code != kExitOk || cli.dry_run || cli.connect.cluster_folder.empty()) return code;
   const auto cluster = cli.OpenCluster();

@@ -1,5 +1,6 @@
 #include "admin/cli/change/rolling_restart.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -64,15 +65,22 @@ class Roll {
       if (absl::Status done = RestartOne(id); !done.ok()) return done;
       restarted_.push_back(id);
     }
-    if (!restarted_.empty()) ReportUnevenPrimaries();
+    if (restarted_.size() > 1) ReportUnevenPrimaries();
     return restarted_;
   }
 
  private:
-  // The member that has restarted last may not know the others' machines yet.
   void ReportUnevenPrimaries() const {
-    const wire::ClusterStatus status =
-        environment_.look(restarted_.back()).value_or(wire::ClusterStatus());
+    // The finding needs a leader, and a report from each new process, which also names its version.
+    const auto has_reported = [](const wire::Node& node) {
+      return IsOnline(node) && !node.version().empty();
+    };
+    wire::ClusterStatus status;
+    for (const absl::Time end = environment_.now() + kSettleTime; environment_.now() < end;
+         environment_.sleep(kPollEvery)) {
+      status = environment_.look(restarted_.back()).value_or(wire::ClusterStatus());
+      if (!status.leader().empty() && std::ranges::all_of(status.nodes(), has_reported)) break;
+    }
     for (const wire::Finding& finding : status.findings()) {
       if (ConditionNamed(finding.state()) != ClusterCondition::kPrimariesUneven) continue;
       environment_.report(absl::StrCat(finding.text(), ". To even them out: ", finding.command()));

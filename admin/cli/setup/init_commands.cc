@@ -1,8 +1,11 @@
 // slotmesh init.
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "admin/cli/change/inventory_nodes.h"
@@ -85,6 +88,11 @@ class InitRun {
 
  private:
   setup::Cluster& cluster() { return *inventory_.mutable_cluster(); }
+  bool IsFormed() const { return inventory_.cluster().has_replicas() || !live_.nodes().empty(); }
+  uint32_t NextRevision() const {
+    return std::max(stored_.cluster().revision() + 1,
+                    static_cast<uint32_t>(absl::ToUnixSeconds(cli_.environment.now())));
+  }
   void Warn(const std::string& text) const {
     cli_.environment.err(StrCat("slotmesh: warning: ", text, ".\n"));
   }
@@ -119,7 +127,8 @@ class InitRun {
     if (!changes_hosts && (args_.renew || !args_.hosts.empty())) return absl::OkStatus();
     RETURN_IF_ERROR(Store());  // The connection needs the profile and its files.
     const absl::Status asked = AskCluster();
-    if (asked.ok() || (IsUnreachable(asked) && !cluster().has_replicas())) return absl::OkStatus();
+    if (asked.ok()) return ReadMachinePassword();
+    if (IsUnreachable(asked) && !IsFormed()) return absl::OkStatus();
     return WithAdvice(
         asked, StrCat("The bundles need the secret and the users in force. Check that the cluster "
                       "runs, and that ",
@@ -147,13 +156,19 @@ class InitRun {
     cluster().set_replica_password(values["masterauth"]);
     std::vector<std::string> users;
     for (const node::ReplyValue& line : listing.elements) users.push_back(line.text);
-    // The cluster has only a hash of this password.
-    const std::string machine_password =
-        ReadFirstLine(folder_.File(StrCat(setup::kMachineUser, ".password"))).value_or("");
-    if (!machine_password.empty()) cluster().set_machine_password(machine_password);
     setup::AdoptUsers(users, &cluster());
     live_ = members.status();
     return absl::OkStatus();
+  }
+
+  // The cluster has only a hash of this password.
+  absl::Status ReadMachinePassword() {
+    const std::string file = folder_.File(StrCat(setup::kMachineUser, ".password"));
+    cluster().set_machine_password(ReadFirstLine(file).value_or(cluster().machine_password()));
+    if (AcceptsMachinePassword(cluster())) return absl::OkStatus();
+    return absl::FailedPreconditionError(
+        StrCat("slotmesh machine logs in as the user ", setup::kMachineUser,
+               ", but the cluster has no such user with the password in ", file));
   }
 
   absl::Status RemoveHosts() {
@@ -178,7 +193,7 @@ class InitRun {
       ASSIGN_OR_RETURN(setup::Host host, setup::ParseHost(text, cli_.environment.resolve));
       host.set_arbiter(arbiter);
       host.set_nodes(arbiter ? 1 : nodes);
-      host.set_joins(!live_.nodes().empty() || cluster().has_replicas());
+      host.set_added(IsFormed() ? NextRevision() : 0);
       const int before = inventory_.hosts_size();
       RETURN_IF_ERROR(setup::AddHost(host, &inventory_));
       if (inventory_.hosts_size() == before || may_be_new) continue;
@@ -228,7 +243,7 @@ class InitRun {
 
   absl::Status Store() {
     if (inventory_.SerializeAsString() != stored_.SerializeAsString())
-      cluster().set_revision(cluster().revision() + 1);
+      cluster().set_revision(NextRevision());
     RETURN_IF_ERROR(folder_.Write(inventory_, passwords_, ca_key_));
     for (const setup::Host& host : stored_.hosts()) {
       std::error_code ignored;
@@ -259,16 +274,21 @@ class InitRun {
       Warn(warning);
     if (!is_new_ && stored_.cluster().ca() != inventory_.cluster().ca())
       Warn("ca.crt has changed. Give it to all clients");
-    const bool formed = inventory_.cluster().has_replicas() || !live_.nodes().empty();
+
+    std::set<std::string> unlisted;
+    for (const wire::Node& member : live_.nodes()) unlisted.insert(member.host());
+    for (const setup::Host& host : inventory_.hosts()) unlisted.erase(host.address());
+    for (const std::string& host : unlisted)
+      Warn(StrCat(host, " has members, but no bundle in this folder. --add-host makes one"));
     std::vector<std::string> bundles;
     std::string next;
     for (const setup::Host& host : inventory_.hosts()) {
-      if (formed && !NeedsInstalling(host)) continue;
+      if (IsFormed() && !NeedsInstalling(host)) continue;
       bundles.push_back(folder_.BundleFile(host));
       absl::StrAppend(&next, "  ssh ", host.name(), " sudo slotmesh machine up - < ",
                       ShellWord(bundles.back()), "\n");
     }
-    if (!formed)
+    if (!IsFormed())
       absl::StrAppend(&next, "  slotmesh create --profile ", args_.name,
                       inventory_.hosts_size() > 1 ? " --replicas 1\n" : "\n");
     const std::string path = folder_.path();

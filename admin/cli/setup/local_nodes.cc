@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <filesystem>
 #include <map>
 
@@ -23,6 +24,7 @@ namespace {
 constexpr char kMachineTarget[] = "slotmesh.target";
 // A node saves its data before it ends, and stays if it cannot.
 constexpr absl::Duration kDaemonStopTimeout = absl::Minutes(10);
+constexpr absl::Duration kExplainStopEvery = absl::Seconds(10);
 
 absl::Status Systemctl(std::vector<std::string> words, const LocalNodes::Ports& ports = {}) {
   for (const uint16_t port : ports) words.push_back(StrCat("slotmesh@", port, ".service"));
@@ -102,11 +104,21 @@ absl::Status LocalNodes::Stop(const Ports& ports) const {
   // A node removes its pid file before it ends.
   std::map<uint16_t, pid_t> running;
   for (const uint16_t port : ports) {
-    if (const std::optional<pid_t> pid = Find(port)) Terminate(running[port] = *pid);
+    const std::optional<pid_t> pid = Find(port);
+    if (!pid.has_value()) continue;
+    running[port] = *pid;
+    Terminate(*pid);
+    kill(*pid, SIGCONT);  // As systemd does, in case the process is frozen.
   }
   const absl::Time end = environment_.now() + kDaemonStopTimeout;
   for (const auto& [port, pid] : running) {
-    while (WorksIn(pid, paths_.DataOf(port))) {
+    for (absl::Time explain_at = environment_.now() + kExplainStopEvery;
+         WorksIn(pid, paths_.DataOf(port));) {
+      if (environment_.now() >= explain_at) {
+        explain_at += kExplainStopEvery;
+        environment_.err(
+            StrCat("waiting for process ", pid, " to end. Its log is ", paths_.LogOf(port), "\n"));
+      }
       if (environment_.now() >= end) return Blame(port, "does not stop");
       environment_.sleep(absl::Milliseconds(10));
     }

@@ -67,7 +67,7 @@ std::string AdviceForFounder(const setup::Bundle& bundle) {
   const std::string& name = bundle.cluster().name();
   std::string text =
       StrCat("The nodes belong to no cluster yet. Once all hosts run: slotmesh create --profile ",
-             name, "\n");
+             name, " --replicas N\n");
   if (!bundle.cluster().has_replicas()) return text;
   const std::string& host = bundle.host().name();
   return StrCat(text,
@@ -107,7 +107,7 @@ absl::Status JoinMachine(const setup::Installation& installation, ConnectOptions
     ASSIGN_OR_RETURN(const Session first, Connect(connect, environment));
     return ChangeWithProgress(*first.client, form, environment);
   }
-  if (absl::IsNotFound(cluster.status()) && !bundle.host().joins()) {
+  if (absl::IsNotFound(cluster.status()) && bundle.host().added() == 0) {
     environment.out(AdviceForFounder(bundle));
     return absl::OkStatus();
   }

@@ -131,8 +131,9 @@ class Departure {
         RETURN_IF_ERROR(rehearsed->Rehearse(*successor, request));
         continue;
       }
-      cli_.ForText().out(
-          StrCat(AddressText(*replica), " takes over from ", AddressText(*primary), "\n"));
+      cli_.ForText().out(StrCat(
+          AddressText(*replica), " takes over from ", AddressText(*primary),
+          replica->no_failover() ? ". It is a standby, but no other replica is fit\n" : "\n"));
       RETURN_IF_ERROR(successor->Change(request, [](const wire::Progress&) {}));
       handed_over = true;
     }

@@ -1,5 +1,6 @@
 #include "admin/cli/setup/machine_up.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <vector>
@@ -148,7 +149,7 @@ DryRun RehearseMachine(const MachinePlan& plan) {
                                HumanBytes(MemoryOfEachNode(plan.next))));
   }
   const bool founds =
-      plan.next.has_bundle() && !plan.next.bundle().host().joins() && plan.current.nodes() == 0;
+      plan.next.has_bundle() && plan.next.bundle().host().added() == 0 && plan.current.nodes() == 0;
   if (!plan.next.joined() && !founds)
     run.steps.emplace_back("make the new nodes members, and even out the slots");
   return run;
@@ -185,6 +186,14 @@ absl::Status AwaitLocalNode(const LocalNodes& nodes, const OpenConnection& open,
   }
 }
 
+// An interrupted `machine stop` has left an announcement, which holds up other machines.
+void WithdrawStop(const HostPort& address, const ConnectOptions& connect,
+                  const CliEnvironment& environment) {
+  const absl::StatusOr<Session> session = ConnectTo(address, connect, environment);
+  if (session.ok())
+    session->client->Call<wire::AnnounceStopReply>(wire::AnnounceStopRequest()).IgnoreError();
+}
+
 absl::Status ApplyMachinePlan(const Invocation& cli, const LocalNodes& nodes, MachinePlan* plan) {
   const setup::MachinePaths& paths = nodes.paths();
   const auto install = [&] {
@@ -199,9 +208,12 @@ absl::Status ApplyMachinePlan(const Invocation& cli, const LocalNodes& nodes, Ma
   ASSIGN_OR_RETURN(const std::string identity, setup::ReadIfPresent(paths.identity()));
   const std::string serial =
       setup::ReadCertificate(identity).value_or(setup::CertificateFacts()).serial;
-  for (const uint16_t port : PortsOf(plan->next))
-    RETURN_IF_ERROR(
-        AwaitLocalNode(nodes, open, {setup::AddressOf(plan->next), port}, serial, cli.environment));
+  for (const uint16_t port : PortsOf(plan->next)) {
+    const HostPort address{setup::AddressOf(plan->next), port};
+    RETURN_IF_ERROR(AwaitLocalNode(nodes, open, address, serial, cli.environment));
+    if (std::ranges::count(plan->to_start, port) == 0)
+      WithdrawStop(address, connect, cli.environment);
+  }
   if (plan->next.joined()) return absl::OkStatus();
   RETURN_IF_ERROR(JoinMachine(plan->next, connect, cli.ForText()));
   plan->next.set_joined(true);
