@@ -5,10 +5,10 @@
 namespace slotmesh::node {
 
 void GenerationGuard::Step(absl::Time now, const Own& own) {
-  if (own.generation != own_.generation) contested_ = false;
+  if (own.generation != own_.generation) contested_ = following_ = false;
   own_ = own;
   if (own.has_majority) majority_seen_ = now;
-  if (own.ledger_works) surveyed_ = absl::InfinitePast();
+  if (own.ledger_works && !following_) surveyed_ = absl::InfinitePast();
 }
 
 bool GenerationGuard::Keeps(absl::Time now, absl::Time since) const {
@@ -23,6 +23,7 @@ bool GenerationGuard::KeepsGeneration(absl::Time now) const {
 GenerationGuard::Verdict GenerationGuard::Judge(absl::Time now, const Lineage& sender) {
   if (sender.generation == 0 || sender.generation == own_.generation) return Verdict::kAccept;
   if (sender.generation < own_.generation) return Verdict::kEarlier;
+  following_ = now - surveyed_ < kSurveyLasts;
   if (sender.forked_at == 0) return KeepsGeneration(now) ? Verdict::kRefuse : Verdict::kAccept;
   if (own_.sequence > sender.forked_at) contested_ = true;
   return Keeps(now, majority_seen_) ? Verdict::kRefuse : Verdict::kAccept;

@@ -51,7 +51,10 @@ class GenerationGuard {
       : node_timeout_(node_timeout), started_(started) {}
 
   void Step(absl::Time now, const Own& own);
-  void OnSurveyed(absl::Time now) { surveyed_ = now; }
+  void OnSurveyed(absl::Time now) {
+    surveyed_ = now;
+    following_ = false;
+  }
   // Judges a frame by its sender's lineage.
   Verdict Judge(absl::Time now, const Lineage& sender);
 
@@ -68,6 +71,9 @@ class GenerationGuard {
   absl::Time majority_seen_ = absl::InfinitePast();
   absl::Time surveyed_ = absl::InfinitePast();
   bool contested_ = false;  // The node has met a later generation that lacks its entries.
+  // The node has accepted a later generation after a survey, and still lacks its map. The leader
+  // that it hears meanwhile is no sign that its own ledger works.
+  bool following_ = false;
 };
 
 }  // namespace slotmesh::node
