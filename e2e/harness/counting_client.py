@@ -1,6 +1,7 @@
 """A client that counts up through failovers: what it was told, and when."""
 
 import bisect
+import collections
 import itertools
 import threading
 import time
@@ -14,8 +15,11 @@ class CountingClient(threading.Thread):
     """Adds 1 again and again at whoever takes it, as a client that follows redirects does, and
     notes when each was acknowledged."""
 
-    def __init__(self, nodes):
+    def __init__(self, nodes, key=KEY, pause_seconds=0.0):
         super().__init__(daemon=True)
+        self.key = key
+        self.pause_seconds = pause_seconds
+        self.errors = collections.Counter()  # By their code, except MOVED.
         self.by_port = {node.port: node for node in nodes}
         self.at = nodes[0]
         self.acknowledged = []  # Times.
@@ -26,25 +30,35 @@ class CountingClient(threading.Thread):
 
     def run(self):
         connections = {}
-        while not self.ending.is_set():
+        others = itertools.cycle(self.by_port.values())
+        while not self.ending.wait(self.pause_seconds):
             try:
                 if self.at.port not in connections:
                     connections[self.at.port] = self.at.connect(timeout=10)
                 self.one(connections[self.at.port])
             except OSError:
-                self.unknown += 1
-                connections.pop(self.at.port).close()
+                if self.at.port in connections:
+                    self.unknown += 1
+                    connections.pop(self.at.port).close()
+                else:
+                    self.at = next(others)
         for connection in connections.values():
             connection.close()
 
     def one(self, connection):
-        reply = connection.try_call("INCR", KEY)
+        reply = connection.try_call("INCR", self.key)
         if not isinstance(reply, RespError):
             self.acknowledged.append(time.monotonic())
             self.values.append(reply)
             self.served_by = self.at
         elif reply.code == "MOVED":
             self.at = self.by_port[int(str(reply).rpartition(":")[2])]
+        else:
+            self.errors[reply.code] += 1
+
+    def lost(self):
+        """The acknowledged increments that a later reply lacks."""
+        return sum(max(before + 1 - after, 0) for before, after in itertools.pairwise(self.values))
 
     def stop(self):
         self.ending.set()

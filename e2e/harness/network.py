@@ -33,20 +33,20 @@ def join():
     if _LIBC.unshare(_CLONE_NEWNET) != 0:
         reason = os.strerror(ctypes.get_errno())
         raise unittest.SkipTest(f"no network namespace can be made here: {reason}")
-    _ip("link", "set", "lo", "up")
-    _ip("link", "add", "name", "switch", "type", "bridge")
-    _ip("address", "add", f"{SWITCH}/24", "dev", "switch")
-    _ip("link", "set", "switch", "up")
+    ip("link", "set", "lo", "up")
+    ip("link", "add", "name", "switch", "type", "bridge")
+    ip("address", "add", f"{SWITCH}/24", "dev", "switch")
+    ip("link", "set", "switch", "up")
 
 
-def _ip(*words, inside=()):
-    run([*inside, _IP, *words])
+def ip(*words, inside=()):
+    return run([*inside, _IP, *words])
 
 
 class Host:
     """The `number`th machine of the network, from 2 to 200; it is there until close()."""
 
-    def __init__(self, number):
+    def __init__(self, number, switch="switch"):
         self.address = f"10.0.0.{number}"
         self.link_address = f"02:00:00:00:00:{number:02x}"
         # A namespace lasts as long as somebody is in it.
@@ -59,18 +59,22 @@ class Host:
         pid = self._holder.pid
         self.enter = ["nsenter", f"--net=/proc/{pid}/ns/net"]
         self._port = port = f"port{number}"
-        _ip("link", "add", "name", port, "type", "veth", "peer", "name", "eth0",
-            "address", self.link_address, "netns", str(pid))
-        _ip("link", "set", port, "master", "switch", "up")
-        _ip("link", "set", "lo", "up", inside=self.enter)
-        _ip("address", "add", f"{self.address}/24", "dev", "eth0", inside=self.enter)
-        _ip("link", "set", "eth0", "up", inside=self.enter)
+        ip("link", "add", "name", port, "type", "veth", "peer", "name", "eth0",
+           "address", self.link_address, "netns", str(pid))
+        ip("link", "set", port, "master", switch, "up")
+        ip("link", "set", "lo", "up", inside=self.enter)
+        ip("address", "add", f"{self.address}/24", "dev", "eth0", inside=self.enter)
+        ip("link", "set", "eth0", "up", inside=self.enter)
 
     def reach(self, other, possible=True):
         """Whether what this host sends arrives at the other one."""
         link_address = other.link_address if possible else _NOBODY
-        _ip("neighbour", "replace", other.address, "lladdr", link_address, "dev", "eth0",
-            "nud", "permanent", inside=self.enter)
+        ip("neighbour", "replace", other.address, "lladdr", link_address, "dev", "eth0",
+           "nud", "permanent", inside=self.enter)
+
+    def plug(self, plugged: bool) -> None:
+        """Connects the host to its switch, or cuts it off from everybody."""
+        ip("link", "set", self._port, "up" if plugged else "down")
 
     def admit(self, other: "Host", port: int, possible: bool = True) -> None:
         """Whether what the other host sends to this host's TCP port arrives."""
@@ -86,7 +90,7 @@ class Host:
 
     def close(self):
         # With the namespace it would go a little later.
-        _ip("link", "delete", self._port)
+        ip("link", "delete", self._port)
         self._holder.kill()
         self._holder.communicate()
 
