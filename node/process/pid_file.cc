@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <fstream>
 #include <system_error>
 
 #include "slots/base/strings.h"
@@ -12,8 +13,17 @@
 namespace slotmesh::node {
 namespace {
 
+bool HoldsOwnPid(const std::string& path) {
+  std::error_code ignored;
+  pid_t pid = 0;
+  return std::filesystem::is_regular_file(path, ignored) && std::ifstream(path) >> pid &&
+         pid == getpid();
+}
+
 // Returns 0, or the errno of the call that failed.
 int WritePid(const std::string& path) {
+  // A parent that has written the file itself may be reading it, and must not find it empty.
+  if (HoldsOwnPid(path)) return 0;
   std::FILE* const file = std::fopen(path.c_str(), "we");
   if (file == nullptr) return errno;
   const int error = std::fprintf(file, "%d\n", getpid()) < 0 ? errno : 0;
