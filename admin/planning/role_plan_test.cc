@@ -219,6 +219,20 @@ TEST(FirstRoles, ZonesCountAmongDifferentMachines) {
   EXPECT_EQ(shards->at(1).members, (std::vector<size_t>{2, 1}));
 }
 
+TEST(FirstRoles, EachShardGetsOneStandbyInAnyOrder) {
+  std::vector<Founder> nodes;
+  for (uint64_t i = 0; i < 9; ++i)
+    nodes.push_back({{.machine = i + 1, .zone = i < 6 ? 1 + i % 3 : i, .standby = i >= 6}});
+  const auto is_standby = [&](size_t node) { return nodes[node].place.standby; };
+  const sim::Seeds seeds = sim::Seeds::FromEnvironment(1000);
+  for (uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
+    std::ranges::shuffle(nodes, std::mt19937_64(seed));
+    const auto shards = PlanFirstRoles(nodes, 2);
+    for (const ShardCopies& shard : *shards)
+      ASSERT_EQ(std::ranges::count_if(shard.members, is_standby), 1) << "seed " << seed;
+  }
+}
+
 TEST(FirstRoles, NodesWithDataStayPrimaries) {
   EXPECT_EQ(Formed("aabb", 1, /*with_data=*/2), "ab ab");
   EXPECT_TRUE(Formed("aabb", 1, /*with_data=*/3).starts_with("3 nodes own slots"));

@@ -33,7 +33,9 @@ absl::Status WithConnectAdvice(const absl::Status& status) {
   if (cause == Cause::kCertificateExpired || cause == Cause::kOwnCertificateExpired) {
     return WithAdvice(status,
                       "Replace the certificate files of the node, or those of --tls-cert. A node "
-                      "with an expired certificate loads new files within seconds.");
+                      "with an expired certificate loads new files within seconds.\n"
+                      "For a cluster from slotmesh init, run slotmesh init NAME --renew, then "
+                      "slotmesh machine up BUNDLE on each host.");
   }
   if (IsTlsFailure(cause)) {
     return WithAdvice(status,

@@ -58,6 +58,12 @@ absl::StatusOr<setup::MachineOptions> ReadMachineOptions(const Invocation& cli,
   return options;
 }
 
+absl::Status WithRenewalAdvice(const std::string& message, const setup::Bundle& bundle) {
+  return WithAdvice(absl::FailedPreconditionError(message),
+                    StrCat("Check this machine's clock, or make a new bundle: slotmesh init ",
+                           bundle.cluster().name(), " --renew"));
+}
+
 absl::Status CheckFitsThisHost(const setup::Bundle& bundle, absl::Time now) {
   const setup::Host& host = bundle.host();
   if (!IsOwnAddress(host.address()))
@@ -66,10 +72,8 @@ absl::Status CheckFitsThisHost(const setup::Bundle& bundle, absl::Time now) {
   const absl::Status fit =
       CheckKeyPair(host.identity(), bundle.cluster().ca(), host.address(), now);
   if (fit.ok()) return absl::OkStatus();
-  return WithAdvice(absl::FailedPreconditionError(
-                        StrCat("the bundle's certificate cannot be used: ", fit.message())),
-                    StrCat("Check this machine's clock, or make a new bundle: slotmesh init ",
-                           bundle.cluster().name(), " --renew"));
+  return WithRenewalAdvice(StrCat("the bundle's certificate cannot be used: ", fit.message()),
+                           bundle);
 }
 
 // The file of an existing node may name other ports, and the node reports a conflict itself.
@@ -162,6 +166,17 @@ absl::StatusOr<InfoFields> AskInfo(const OpenConnection& open, const HostPort& a
   return ParseInfoFields(reply.text);
 }
 
+// The serial of the host's certificate, or empty if it has none. Fails if it has expired.
+absl::StatusOr<std::string> InstalledSerial(const setup::MachinePaths& paths,
+                                            const setup::Installation& installed, absl::Time now) {
+  ASSIGN_OR_RETURN(const std::string identity, setup::ReadIfPresent(paths.identity()));
+  const auto facts = setup::ReadCertificate(identity);
+  if (!facts.ok()) return "";
+  if (facts->expires > now) return facts->serial;
+  return WithRenewalAdvice(StrCat("the certificate ", paths.identity(), " has expired"),
+                           installed.bundle());
+}
+
 // Waits until the node has loaded its data, and the certificate with this serial unless it is
 // empty.
 absl::Status AwaitLocalNode(const LocalNodes& nodes, const OpenConnection& open,
@@ -205,9 +220,8 @@ absl::Status ApplyMachinePlan(const Invocation& cli, const LocalNodes& nodes, Ma
   RETURN_IF_ERROR(nodes.Start(PortsOf(plan->next), plan->server));
   const ConnectOptions connect = nodes.Connection(plan->next, cli.connect);
   ASSIGN_OR_RETURN(const OpenConnection open, ClientPorts(connect));
-  ASSIGN_OR_RETURN(const std::string identity, setup::ReadIfPresent(paths.identity()));
-  const std::string serial =
-      setup::ReadCertificate(identity).value_or(setup::CertificateFacts()).serial;
+  ASSIGN_OR_RETURN(const std::string serial,
+                   InstalledSerial(paths, plan->next, cli.environment.now()));
   for (const uint16_t port : PortsOf(plan->next)) {
     const HostPort address{setup::AddressOf(plan->next), port};
     RETURN_IF_ERROR(AwaitLocalNode(nodes, open, address, serial, cli.environment));
