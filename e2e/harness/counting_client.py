@@ -20,7 +20,7 @@ class CountingClient(threading.Thread):
         self.key = key
         self.pause_seconds = pause_seconds
         self.errors = collections.Counter()  # By their code, except MOVED.
-        self.by_port = {node.port: node for node in nodes}
+        self.by_address = {node.address: node for node in nodes}
         self.at = nodes[0]
         self.acknowledged = []  # Times.
         self.values = []
@@ -30,16 +30,16 @@ class CountingClient(threading.Thread):
 
     def run(self):
         connections = {}
-        others = itertools.cycle(self.by_port.values())
+        others = itertools.cycle(self.by_address.values())
         while not self.ending.wait(self.pause_seconds):
             try:
-                if self.at.port not in connections:
-                    connections[self.at.port] = self.at.connect(timeout=10)
-                self.one(connections[self.at.port])
+                if self.at.address not in connections:
+                    connections[self.at.address] = self.at.connect(timeout=10)
+                self.one(connections[self.at.address])
             except OSError:
-                if self.at.port in connections:
+                if self.at.address in connections:
                     self.unknown += 1
-                    connections.pop(self.at.port).close()
+                    connections.pop(self.at.address).close()
                 else:
                     self.at = next(others)
         for connection in connections.values():
@@ -52,7 +52,7 @@ class CountingClient(threading.Thread):
             self.values.append(reply)
             self.served_by = self.at
         elif reply.code == "MOVED":
-            self.at = self.by_port[int(str(reply).rpartition(":")[2])]
+            self.at = self.by_address[str(reply).split()[2]]
         else:
             self.errors[reply.code] += 1
 

@@ -2,8 +2,10 @@
 
 import collections
 import time
+from collections.abc import Sequence
 
 from harness.counting_client import CountingClient
+from harness.machines import Endpoint
 from harness.node import Node
 from harness.slots import tag_of_each_slot
 from harness.waits import wait_until
@@ -15,9 +17,9 @@ _PAUSE_SECONDS = 0.01
 class ShardWriters:
     """Writes during a `with` block. Each shard acknowledges a write before and after the block."""
 
-    def __init__(self, nodes: list[Node]) -> None:
+    def __init__(self, nodes: Sequence[Node | Endpoint]) -> None:
         tags = tag_of_each_slot()
-        slots = {primary[1]: first for first, _, primary, *_ in nodes[0].call("CLUSTER", "SLOTS")}
+        slots = {primary[2]: first for first, _, primary, *_ in nodes[0].call("CLUSTER", "SLOTS")}
         self._clients = [CountingClient(nodes, f"{{{tags[slot]}}}:counter", _PAUSE_SECONDS)
                          for slot in slots.values()]
 

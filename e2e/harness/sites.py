@@ -134,11 +134,9 @@ class Sites:
     def form_with_standbys(self, copies_at_a: int) -> None:
         """Forms three shards over three zones of each site. Site b has one standby of each."""
         self._file_of("b").write_text(f"{DIRECTIVE} yes\n")
-        for zone in ["a1", "a2", "a3"] * copies_at_a:
+        for zone in ["a1", "a2", "a3"] * copies_at_a + ["b1", "b2", "b3"]:
             self.start(zone)
-        self.form(copies_at_a - 1)
-        for zone, primary in zip(("b1", "b2", "b3"), self.primaries("a"), strict=True):
-            self.json("add-node", self.start(zone).address, "--replica-of", primary.address)
+        self.form(copies_at_a)
         self.await_copies()
 
     def form(self, replicas: int) -> None:

@@ -1,100 +1,130 @@
-"""Follows docs/operating/production.md, with loopback addresses and folders in place of hosts."""
+"""Runs the commands of docs/operating/production.md as they are written."""
 
 import base64
-import json
-import os
 import re
-import shutil
 import ssl
+import urllib.error
 import urllib.request
 from pathlib import Path
 
-from harness.ports import SINGLE_PORT_OFFSET, lease_port
-from harness.process import attempt, run
+from harness import network
+from harness.machines import Machines
 from harness.resp import Connection, RespError
 from harness.settings import ROOT
 from harness.suite import E2eTest, slotmesh_only
-from harness.waits import wait_until
-from harness.watched import NodeProcess
+from harness.waits import SLOWNESS, wait_until
 
-HOSTS = [f"127.0.0.{number}" for number in range(11, 17)]
-ZONES = "aabbcc"
-_HTTP_PORT_OFFSET = 30000
+PAGE = Path(ROOT, "docs/operating/production.md").read_text("utf-8")
+FORM, CONNECT, ADD_HOST, RENEW = re.findall(r"```sh\n(.*?)```", PAGE, re.DOTALL)
+CLIENT = ("REDISCLI_AUTH=$(cat prod/app.password) redis-cli -c -h {} -p 7000 --tls "
+          "--cacert prod/ca.crt --user app")
 
 
 @slotmesh_only("the manual")
 class ProductionPageTest(E2eTest):
-    def setUp(self) -> None:
-        lease = lease_port()
-        self.addCleanup(lease.release)
-        self.port = lease.port
-        page = Path(ROOT, "docs/operating/production.md").read_text("utf-8")
-        page = page.replace("10.0.0.", "127.0.0.")
-        page = re.sub(r"(?<=port )27000", str(self.port + SINGLE_PORT_OFFSET), page)
-        page = re.sub(r"(?:(?<=port )|(?<=:))7000", str(self.port), page)
-        # The two skipped blocks install the package and start its unit.
-        _, certificates, users, shared, own, _, profile, forming = re.findall(
-            r"```(?:sh)?\n(.*?)```", page, re.DOTALL)
-        self.keys = Path(self.folder, "slotmesh")
-        self.keys.mkdir()
-        run(["sh", "-ec", certificates], folder=self.keys)
-        (self.keys / "prod.conf").write_text(profile)
-        (self.keys / "prod.password").write_text("ADMIN_PASSWORD\n")
-        for host, zone in zip(HOSTS, ZONES, strict=True):
-            settings = own.replace(HOSTS[0], host).replace("zone a", f"zone {zone}")
-            self.start(host, {"users.acl": users, "cluster.conf": shared, "7000.conf": settings})
-        self.operator(forming)
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        network.join()
 
-    def start(self, host: str, files: dict[str, str]) -> None:
-        folder = Path(self.folder, host)
-        (folder / "7000").mkdir(parents=True)
-        for name, text in files.items():
-            (folder / name).write_text(re.sub(r"/(etc|var/\w+)/slotmesh", str(folder), text))
-        shutil.copy(self.keys / "ca.crt", folder)
-        for suffix in ("crt", "key"):
-            shutil.copy(self.keys / f"{host}.{suffix}", folder / f"node.{suffix}")
-        node = NodeProcess([self.settings.node_binary, folder / "7000.conf"], str(folder))
-        node.start()
-        self.addCleanup(node.kill)
-        node.wait_ready(lambda: self.call(host, "ADMIN", "PING"), 30, f"{host} answers")
+    def setUp(self):
+        self.machines = Machines(self.settings, self.path(self._testMethodName), 4)
+        self.addCleanup(self.machines.close)
+        self.hosts = self.machines.hosts
+        self.shell = self.machines.shell
+        self.printed = self.shell(FORM)
+        self.assertRegex(self.shell(CONNECT), "^OK")
 
-    def operator(self, commands: str) -> str:
-        code, output = attempt("bash", "-ec", commands, environment={
-            "PATH": f"{os.path.dirname(self.settings.cli_binary)}:{os.environ['PATH']}",
-            "XDG_CONFIG_HOME": self.folder,
-        })
-        self.assertEqual(code, 0, output)
-        return output
+    def fetch(self, address, path, user):
+        login = self.machines.endpoint(self.hosts[0], user=user)
+        basic = base64.b64encode(f"{user}:{login.password()}".encode()).decode()
+        request = urllib.request.Request(f"https://{address}{path}",
+                                         headers={"Authorization": f"Basic {basic}"})
+        handlers = urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=login.tls())
+        with urllib.request.build_opener(*handlers).open(request) as reply:
+            return reply.read().decode()
 
-    def call(self, host: str, user: str, *words: object, offset: int = 0) -> object:
-        tls = ssl.create_default_context(cafile=self.keys / "ca.crt")
-        with Connection(self.port + offset, host, tls=tls) as connection:
-            connection.call("AUTH", user.lower(), f"{user}_PASSWORD")
-            return connection.call(*words)
+    def scraped(self):
+        return re.findall(r"- '(.*)'", (self.machines.keys / "prometheus.yml").read_text())
 
-    def test_the_cluster_serves_each_user_and_survives_a_failover(self) -> None:
-        self.call(HOSTS[0], "APP", "MSET", "a", 1, "b", 2, offset=SINGLE_PORT_OFFSET)
-        self.operator(f"slotmesh --profile prod failover {HOSTS[0]}")
-        for host in HOSTS:
-            self.assertEqual(self.call(host, "APP", "MGET", "a", "b", offset=SINGLE_PORT_OFFSET),
+    def pids(self):
+        return [self.machines.pids(host) for host in self.hosts]
+
+    def test_each_user_can_do_its_work_and_no_more(self):
+        self.machines.await_findings()
+        self.assertIn("rediss://app@10.0.0.11:27000", self.printed)
+        self.machines.endpoint(self.hosts[0], 27000).call("MSET", "a", 1, "b", 2)
+        self.shell(f"slotmesh --profile prod failover {self.hosts[0]}:7000")
+        for host in self.hosts[:3]:
+            self.assertEqual(self.machines.endpoint(host, 27001).call("MGET", "a", "b"),
                              [b"1", b"2"])
-        self.assertEqual(len(self.call(HOSTS[0], "APP", "CLUSTER", "SHARDS")), 3)
         with self.assertRaisesRegex(RespError, "NOPERM"):
-            self.call(HOSTS[0], "APP", "CONFIG", "GET", "cluster-secret")
+            self.machines.endpoint(self.hosts[0]).call("CONFIG", "GET", "cluster-secret")
 
-        login = base64.b64encode(b"prometheus:PROMETHEUS_PASSWORD").decode()
-        request = urllib.request.Request(
-            f"https://{HOSTS[0]}:{self.port + _HTTP_PORT_OFFSET}/metrics",
-            headers={"Authorization": f"Basic {login}"})
-        tls = ssl.create_default_context(cafile=self.keys / "ca.crt")
-        handlers = urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=tls)
-        with urllib.request.build_opener(*handlers).open(request) as metrics:
-            self.assertIn(b"\nslotmesh_cluster_ok 1", metrics.read())
+        self.shell("promtool check config prod/prometheus.yml")
+        self.assertEqual(len(self.scraped()), 6)
+        for target in self.scraped():
+            self.assertIn(target, self.printed)
+            self.assertIn("\nslotmesh_cluster_ok 1", self.fetch(target, "/metrics", "prometheus"))
+        for view in ("/api/keys", "/api/slowlog", "/api/clients"):
+            self.fetch("10.0.0.11:12000", view, "console")
+            self.assertRaises(urllib.error.HTTPError, self.fetch, "10.0.0.11:12000", view,
+                              "prometheus")
+        user = "slotmesh --profile prod --user {0} --password-file prod/{0}.password {1}"
+        self.shell(user.format("console", "status"))
+        self.assertEqual(self.machines.attempt(user.format("console", "rebalance --roles"))[0], 4)
+        self.shell(user.format("backup", "backup now --to $PWD/backups"))
 
-        run(["redis-cli", "--tls", "--cacert", self.keys / "ca.crt", "-h", HOSTS[0],
-             "-p", self.port, "--user", "backup", "--pass", "BACKUP_PASSWORD",
-             "--rdb", self.path("shard.rdb")])
-        run([self.settings.cli_binary, "check-rdb", self.path("shard.rdb")])
-        check = "slotmesh --profile prod -o json check"
-        wait_until(lambda: json.loads(self.operator(check))["findings"] == [], 30,
-                   "check has no finding")
+    def test_every_port_speaks_tls_and_no_secret_is_exposed(self):
+        app = self.machines.endpoint(self.hosts[0])
+        ports = re.findall(r"\S+:(\d+) ", self.shell(f"ssh {app.host} ss -Hltn"))
+        self.assertEqual(sorted(map(int, ports)),
+                         [first + i for first in (7000, 12000, 17000, 27000) for i in (0, 1)])
+        for port in ports:
+            Connection(int(port), app.host, tls=app.tls()).close()
+        with Connection(7000, app.host, tls=app.tls()) as anonymous:
+            self.assertRaisesRegex(RespError, "NOAUTH", anonymous.call, "GET", "greeting")
+        self.assertNotRegex(self.printed, "[0-9a-f]{64}")
+        self.assertEqual(self.shell(f"find prod {app.host}/machine* -perm /077"), "")
+        self.assertEqual(self.shell('grep -rlF -- "$(sed -n 3p prod/ca.key)" .'), "./prod/ca.key\n")
+
+    def test_a_host_joins_after_a_rotation_and_then_any_host_may_fail(self):
+        self.shell("seq 200 | sed 's/.*/set key:& value/' | " + CLIENT.format(self.hosts[0]))
+        self.shell("""export SLOTMESH_PROFILE=prod; echo another-password >new
+            slotmesh secret rotate
+            slotmesh users set replica --new-password-file new
+            slotmesh config set masterauth --value-file new
+            slotmesh users set replica resetpass --new-password-file new""")
+        self.shell(ADD_HOST)
+        self.shell(RENEW.replace(" --renew", ""))
+        self.machines.await_findings()
+        self.assertEqual(len(self.scraped()), 8)
+        nodes = self.machines.tool("status")["nodes"]
+        self.assertEqual(sorted(node["slot_count"] for node in nodes), [0] * 4 + [4096] * 4)
+        for number, host in enumerate(self.hosts):
+            self.machines.kill(host)
+            reads = "seq 200 | sed 's/^/get key:/' | " + CLIENT.format(self.hosts[number - 1])
+            wait_until(lambda reads=reads: self.shell(reads).count("value") == 200, 20,
+                       f"all keys are served without {host}")
+            self.machines.machine(host, "up")
+            self.machines.await_findings("primaries-uneven")
+
+    def test_expired_certificates_are_renewed_without_a_restart(self):
+        self.shell(ADD_HOST)
+        pids = self.pids()
+        self.shell(RENEW.replace("--renew", f"--renew --valid-for {int(25 * SLOWNESS)}s"))
+        self.assertIn("init NAME --renew", str(self.machines.tool("check")))
+
+        def has_expired():
+            with self.assertRaisesRegex(ssl.SSLError, "expired"):
+                self.machines.endpoint(self.hosts[0]).call("PING")
+            return True
+
+        wait_until(has_expired, 30, "the certificate has expired")
+        self.assertIn("--renew", self.machines.attempt(RENEW.splitlines()[1])[1])
+        self.assertRegex(self.machines.attempt(f"ssh {self.hosts[0]} sudo slotmesh machine up")[1],
+                         "(?s)has expired.*init prod --renew")
+        self.shell(RENEW)
+        self.machines.await_findings()
+        self.assertRegex(self.shell(CONNECT), "^OK")
+        self.assertEqual(self.pids(), pids)
