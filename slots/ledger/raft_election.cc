@@ -24,6 +24,7 @@ void Raft::OnLeaderHeard(absl::Time now, const RaftMessage& message) {
   BecomeFollower(now, message.term, message.from);
   heard_leader_ = now;
   patience_.OnCalm(now);
+  if (!configuration().IsVoter(message.from)) patience_.OnLeaderLeaving();
   ResetElectionDeadline(now);
 }
 

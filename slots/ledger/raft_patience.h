@@ -28,6 +28,8 @@ class RaftPatience {
   explicit RaftPatience(absl::Duration election) : election_(election) {}
 
   void OnNewTerm();
+  // The leader is giving up its vote, so its term ends by plan and not because of overload.
+  void OnLeaderLeaving() { quick_elections_ = 0; }
   // A leader is heard, or a majority answers this one. Long calm undoes one doubling.
   void OnCalm(absl::Time now);
   // This server has heard nothing for `silence`, and no failure was the cause.

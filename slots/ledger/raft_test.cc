@@ -351,6 +351,15 @@ TEST_F(RaftTest, ALeaderThatRemovesItselfGoesWhenThatIsCommitted) {
   EXPECT_EQ(raft_->NextDeadline(), absl::InfiniteFuture());
 }
 
+TEST_F(RaftTest, EarlierElectionsDoNotDelayTheSuccessorOfALeaderThatRemovesItself) {
+  StartWithThree({3, 0}, {});
+  for (Term term = 4; term <= 9; ++term) Receive(Append(2, term, 1, 1, {}));
+  ASSERT_GT(raft_->NextDeadline(), now_ + 8 * RaftOptions().election);
+  Receive(Append(2, 9, 1, 1, {ConfigurationEntry(2, 9, {1, 3})}));
+  Receive(Append(2, 9, 2, 9, {}, /*commit=*/2));
+  EXPECT_LE(raft_->NextDeadline(), now_ + 2 * RaftOptions().election);
+}
+
 TEST_F(RaftTest, WhoIsBeingRemovedStandsForElectionUntilThatIsCommitted) {
   StartWithThree({3, 0}, {ConfigurationEntry(2, 3, {2, 3})});
   Tick(absl::Seconds(1));
