@@ -3,7 +3,6 @@
 #include <google/protobuf/descriptor.h>
 #include <grpcpp/channel.h>
 #include <grpcpp/client_context.h>
-#include <grpcpp/create_channel.h>
 #include <grpcpp/impl/client_unary_call.h>
 #include <grpcpp/impl/codegen/proto_utils.h>
 #include <grpcpp/impl/rpc_method.h>
@@ -166,14 +165,13 @@ absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& 
                                                              bus::Authenticator* auth,
                                                              absl::Duration timeout,
                                                              CallerLabel label) {
-  const auto credentials = bus::MakeChannelCredentials(auth->certificates().get());
   grpc::ChannelArguments arguments;
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
   arguments.SetInt(GRPC_ARG_USE_LOCAL_SUBCHANNEL_POOL, 1);
   bus::AddKeepalive(&arguments);
   constexpr int kReplyBytesMax = 64 << 20;  // A list of all users exceeds gRPC's default.
   arguments.SetMaxReceiveMessageSize(kReplyBytesMax);
-  auto channel = grpc::CreateCustomChannel(bus_address, credentials, arguments);
+  auto channel = bus::CreateChannel(bus_address, auth->certificates().get(), arguments);
   return std::make_unique<AdminClientImpl>(bus_address, std::move(channel), auth, timeout,
                                            std::move(label));
 }

@@ -2,6 +2,7 @@
 
 #include <grpc/grpc.h>
 #include <grpc/grpc_security.h>
+#include <grpcpp/create_channel.h>
 #include <grpcpp/security/tls_certificate_provider.h>
 #include <grpcpp/security/tls_credentials_options.h>
 
@@ -9,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/base/internal/sysinfo.h"
 #include "absl/base/thread_annotations.h"
 #include "absl/synchronization/mutex.h"
 #include "slots/base/check.h"
@@ -74,13 +76,6 @@ class RenewableCredentials final : public grpc::ServerCredentials {
   std::vector<std::unique_ptr<PortCertificates>> ports_;
 };
 
-}  // namespace
-
-std::shared_ptr<grpc::ServerCredentials> MakeServerCredentials(const Authenticator& auth) {
-  if (auth.certificates() == nullptr) return grpc::InsecureServerCredentials();
-  return std::make_shared<RenewableCredentials>(auth);
-}
-
 std::shared_ptr<grpc::ChannelCredentials> MakeChannelCredentials(const CertificateTexts* texts) {
   if (texts == nullptr) return grpc::InsecureChannelCredentials();
   const std::vector<grpc::experimental::IdentityKeyCertPair> pairs = {
@@ -96,6 +91,23 @@ std::shared_ptr<grpc::ChannelCredentials> MakeChannelCredentials(const Certifica
   tls.set_check_call_host(false);
   tls.set_certificate_verifier(std::make_shared<grpc::experimental::NoOpCertificateVerifier>());
   return grpc::experimental::TlsCredentials(tls);
+}
+
+}  // namespace
+
+std::shared_ptr<grpc::ServerCredentials> MakeServerCredentials(const Authenticator& auth) {
+  if (auth.certificates() == nullptr) return grpc::InsecureServerCredentials();
+  return std::make_shared<RenewableCredentials>(auth);
+}
+
+std::shared_ptr<grpc::Channel> CreateChannel(const std::string& address,
+                                             const CertificateTexts* texts,
+                                             const grpc::ChannelArguments& arguments) {
+  // gRPC locks mutexes between connect() and its test of errno. When threads first queue for a
+  // mutex, Abseil looks for the CPU's frequency in a file that most kernels lack, so the connection
+  // would fail with ENOENT.
+  absl::base_internal::NominalCPUFrequency();
+  return grpc::CreateCustomChannel(address, MakeChannelCredentials(texts), arguments);
 }
 
 }  // namespace slotmesh::bus

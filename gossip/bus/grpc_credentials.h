@@ -4,10 +4,12 @@
 #ifndef SLOTMESH_GOSSIP_BUS_GRPC_CREDENTIALS_H_
 #define SLOTMESH_GOSSIP_BUS_GRPC_CREDENTIALS_H_
 
-#include <grpcpp/security/credentials.h>
+#include <grpcpp/channel.h>
 #include <grpcpp/security/server_credentials.h>
+#include <grpcpp/support/channel_arguments.h>
 
 #include <memory>
+#include <string>
 
 #include "gossip/bus/auth.h"
 #include "gossip/bus/certificates.h"
@@ -19,7 +21,9 @@ namespace slotmesh::bus {
 std::shared_ptr<grpc::ServerCredentials> MakeServerCredentials(const Authenticator& auth);
 
 // A channel keeps these certificates, also when it reconnects. Null: clear text.
-std::shared_ptr<grpc::ChannelCredentials> MakeChannelCredentials(const CertificateTexts* texts);
+std::shared_ptr<grpc::Channel> CreateChannel(const std::string& address,
+                                             const CertificateTexts* texts,
+                                             const grpc::ChannelArguments& arguments);
 
 }  // namespace slotmesh::bus
 

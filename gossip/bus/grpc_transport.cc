@@ -1,7 +1,6 @@
 // Life and API of GrpcTransportImpl; what happens on links is in grpc_transport_links.cc.
 #include "gossip/bus/grpc_transport.h"
 
-#include <grpcpp/create_channel.h>
 #include <grpcpp/server_builder.h>
 
 #include <algorithm>
@@ -251,7 +250,7 @@ std::shared_ptr<grpc::Channel> GrpcTransportImpl::MakeChannel(const std::string&
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1000);
   AddKeepalive(&arguments);
   arguments.SetMaxReceiveMessageSize(kMessageBytesMax);
-  return grpc::CreateCustomChannel(address, MakeChannelCredentials(certificates), arguments);
+  return CreateChannel(address, certificates, arguments);
 }
 
 void GrpcTransportImpl::Dial(Peer& peer, Channel channel) {
