@@ -21,9 +21,12 @@ Risk ChangeOfRisk(std::vector<Place>& copies, size_t index, const Place& place) 
 }  // namespace
 
 Place PlaceOf(const ClusterView& view, const slots::NodeInfo& member) {
+  // A new member's label reaches the ledger only after its shard, and may follow its first report.
+  const std::optional<HealthReport>& report = view.StateOf(member.id).report;
   return {.machine = view.machines.Of(member),
           .zone = member.zone.empty() ? 0 : slots::Checksum(member.zone),
-          .standby = member.labels.no_failover};
+          .standby =
+              member.labels.no_failover || (report.has_value() && report->Has(Symptom::kStandby))};
 }
 
 Risk RiskOfPair(const Place& a, const Place& b) {

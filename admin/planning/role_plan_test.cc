@@ -11,6 +11,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "admin/view/testing/test_view.h"
 #include "gossip/sim/seeds.h"
 
 namespace slotmesh::admin {
@@ -231,6 +232,14 @@ TEST(FirstRoles, EachShardGetsOneStandbyInAnyOrder) {
     for (const ShardCopies& shard : *shards)
       ASSERT_EQ(std::ranges::count_if(shard.members, is_standby), 1) << "seed " << seed;
   }
+}
+
+TEST(FirstRoles, AStandbyIsKnownByItsReportBeforeTheLedgerHasItsLabel) {
+  TestView test(/*replicas=*/false);
+  test.report(2).Set(Symptom::kStandby);
+  const RoleLayout layout = RoleLayout::Of(test.Build());
+  EXPECT_FALSE(layout.places[0].standby);
+  EXPECT_TRUE(layout.places[1].standby);
 }
 
 TEST(FirstRoles, NodesWithDataStayPrimaries) {

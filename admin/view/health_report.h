@@ -76,6 +76,7 @@ enum class Symptom : uint8_t {
   kHiddenUserDiffers = 38,   // They define a shared user in another way.
   kHiddenUserDisabled = 39,  // They disable a shared user who is enabled.
   kNewLeader = 40,           // No fault: it has led the ledger for less than a node timeout.
+  kStandby = 41,             // No fault: it has cluster-replica-no-failover.
 };
 
 // The progress of a slot move, as its source knows it.

@@ -107,6 +107,7 @@ admin::HealthReport ClusterObserver::OwnHealth() const {
                               Uptime() - leadership_since_ >=
                                   absl::Milliseconds(sources_.engine.config.cluster_node_timeout);
   report.Set(admin::Symptom::kNewLeader, report.leader_term != 0 && !is_established);
+  report.Set(admin::Symptom::kStandby, sources_.engine.config.cluster_replica_no_failover);
   report.backup_age_seconds = backup_age_seconds_;
   const std::vector<PeerFault>& faults = sources_.state.picture().faults;
   if (!faults.empty()) {
