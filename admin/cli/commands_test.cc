@@ -134,6 +134,7 @@ TEST_F(CommandsTest, EveryCommandThatChangesSomethingHasADryRunOrAReason) {
   const std::map<std::string, std::string> reasons = {
       {"backup now", "It only reads the cluster, and adds to a repository."},
       {"check-aof", "It changes a file and no cluster, and only checks by default."},
+      {"init", "It changes no cluster. Its bundles take effect through machine up."},
       {"pod-zone", "It only writes a file of its pod."}};
   for (const Leaf& leaf : leaves_) {
     if (leaf.command.read_only) continue;

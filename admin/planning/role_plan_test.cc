@@ -222,7 +222,7 @@ TEST(FirstRoles, ZonesCountAmongDifferentMachines) {
 
 TEST(FirstRoles, EachShardGetsOneStandbyInAnyOrder) {
   std::vector<Founder> nodes;
-  for (uint64_t i = 0; i < 9; ++i)
+  for (uint32_t i = 0; i < 9; ++i)
     nodes.push_back({{.machine = i + 1, .zone = i < 6 ? 1 + i % 3 : i, .standby = i >= 6}});
   const auto is_standby = [&](size_t node) { return nodes[node].place.standby; };
   const sim::Seeds seeds = sim::Seeds::FromEnvironment(1000);

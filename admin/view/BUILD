@@ -26,6 +26,7 @@ cc_testing(
 cc_tests(
     name = "unit_tests",
     deps = [
+        ":testing",
         ":view",
         "@rapidcheck",
     ],

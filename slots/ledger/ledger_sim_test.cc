@@ -151,7 +151,8 @@ class LedgerSim : public ::testing::TestWithParam<uint64_t> {};
 constexpr uint64_t kParts = 8;
 
 TEST_P(LedgerSim, LogsAgreeTermsHaveOneLeaderAndHealedClustersComeToOneMap) {
-  const sim::Seeds seeds = sim::Seeds::AllFromEnvironment(kSeeds);
+  // Takeovers are rare, so each part needs this many runs for a steady rate.
+  const sim::Seeds seeds = sim::Seeds::AllFromEnvironment(2 * kSeeds);
   const uint64_t count = seeds.count;
   Done done;
   for (uint64_t seed = seeds.first; seed < seeds.end() && !HasFailure(); ++seed) {

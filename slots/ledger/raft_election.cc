@@ -24,6 +24,7 @@ void Raft::OnLeaderHeard(absl::Time now, const RaftMessage& message) {
   BecomeFollower(now, message.term, message.from);
   heard_leader_ = now;
   patience_.OnCalm(now);
+  // This also holds for a returning learner, whose count of elections is as outdated as its log.
   if (!configuration().IsVoter(message.from)) patience_.OnLeaderLeaving();
   ResetElectionDeadline(now);
 }
