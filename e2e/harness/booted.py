@@ -159,10 +159,9 @@ class BootedHost:
         return [
             *_in_cgroup(f"{self._cgroup}/init.scope"), *self._network.enter,
             "nsenter", f"--target={self._pid}", "--user", "--mount", "--pid", "--ipc", "--uts",
-            "--cgroup", *_ENVIRONMENT, f"HOME={'/root' if user == 'root' else roots.HOME}",
-            "DEBIAN_FRONTEND=noninteractive",
+            "--cgroup", *_ENVIRONMENT, "DEBIAN_FRONTEND=noninteractive",
             "setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups",
-            "bash", "-ec", f"cd; {script}",
+            "bash", "-ec", f"export HOME=~{user}; cd; {script}",
         ]
 
     def run(self, script: str, user: str = "root", check: bool = True) -> str:

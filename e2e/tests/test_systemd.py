@@ -134,10 +134,10 @@ class SystemdTest(E2eTest):
         secrets = [json_in(self.prod(f"-o json call {host.address}:7000 CONFIG GET {name}"))
                    ["reply"][1] for name in ("cluster-secret", "masterauth")] + ["PRIVATE KEY-"]
         passwords = [file.read_text().strip() for file in Path(self.folder).glob("prod/*.password")]
-        self.assertEqual(len(passwords), 5)
+        self.assertEqual(len(passwords), 6)
         public = host.run("journalctl; cat /proc/[0-9]*/cmdline /var/log/slotmesh/*", check=False)
         for secret in secrets + passwords:
-            search = f"grep -rlsIF -e {shlex.quote(secret)} /etc /var /run /tmp /root"
+            search = f"grep -rlsIF -e {shlex.quote(secret)} /etc /var /run /tmp ~root"
             if secret in secrets:
                 self.assertIn("/etc/slotmesh/", host.run(search, check=False))
             self.assertEqual(host.run(search, "user", check=False), "")
@@ -149,7 +149,7 @@ class SystemdTest(E2eTest):
         ends.scan_folder(str(host.path("/var/log/slotmesh")))
         host.run("echo slotmesh slotmesh/purge-data boolean true | debconf-set-selections")
         host.run("apt-get purge -y slotmesh")
-        self.assertEqual(host.run("find /etc /usr /var /root -name '*slotmesh*'"), "")
+        self.assertEqual(host.run("find /etc /usr /var ~root -name '*slotmesh*'"), "")
 
     def test_machine_up_without_a_bundle_forms_a_cluster_on_loopback(self):
         host = self.boot()
