@@ -1,13 +1,16 @@
 """Clients of the single port while their database moves and its primary changes."""
 
+import contextlib
 import hashlib
 import threading
+import time
 
 from harness.resp import Push, RespError
 from harness.single_port import SinglePortTest
 from harness.waits import node_timeout, wait_until
 
 SECONDS = 30
+WAIT_SECONDS = 0.3
 
 
 class Counter(threading.Thread):
@@ -109,6 +112,25 @@ class SinglePortFaultsTest(SinglePortTest):
             self.cluster.await_replica(successor)
         self.assert_unbroken(counters)
         self.assert_served(waiters)
+
+    def test_synced_waits_that_time_out_during_a_hand_over_keep_their_connections(self):
+        for node in (self.owner, self.replica):
+            node.call("CONFIG", "SET", "write-safety", "synced")
+            self.addCleanup(node.call, "CONFIG", "SET", "write-safety", "async")
+        self.far.call_single("SET", "synced", 1)
+        waiters = [self.connect(node) for node in (self.owner, self.replica)]
+        for waiter in waiters:
+            waiter.call("GET", "synced")
+            waiter.send("BLPOP", "nothing", WAIT_SECONDS)
+        with contextlib.ExitStack() as frozen:  # The hand-over waits for the majority.
+            for node in set(self.cluster.nodes) - {self.owner, self.replica}:
+                node.process.pause()
+                frozen.callback(node.process.resume)
+            self.replica.call("CLUSTER", "FAILOVER")
+            time.sleep(1.5 * WAIT_SECONDS)
+        self.assertEqual([waiter.read() for waiter in waiters], [None, None])
+        wait_until(self.replica.is_primary, SECONDS, "the replica has taken over")
+        self.cluster.wait_healthy()
 
     def test_a_shutdown_that_hands_over_is_invisible_on_other_nodes(self):
         counters = self.start_counters([self.replica, self.far])

@@ -76,8 +76,7 @@ void Cron::Tick() {
   RefreshMemory();
   engine_.stats.SampleRates(engine_.clock.MonotonicNanos() / kNanosPerMilli);
   server_.Housekeep();
-  engine_.blocked.EndDue(engine_.now_ms);
-  ArmDeadline();
+  EndDueWaits();
   for (const auto& task : tasks_) task();
   engine_.parking.Release([&](const ParkingLot::Place& place) {
     if (place.reason == ParkReason::kStart) return true;
@@ -102,7 +101,9 @@ bool Cron::MayExpire() const {
          !engine_.replication.is_replica && !engine_.config.import_mode;
 }
 
-void Cron::ArmDeadline() {
+void Cron::EndDueWaits() {
+  if (defers_timeouts_ != nullptr && defers_timeouts_()) return;
+  engine_.blocked.EndDue(engine_.now_ms);
   const int64_t deadline = engine_.blocked.next_deadline_ms();
   if (deadline == BlockedClients::kNoDeadline) return;
   const int64_t left = std::max<int64_t>(deadline - engine_.now_ms, 1);
@@ -111,8 +112,7 @@ void Cron::ArmDeadline() {
   deadline_timer_.async_wait([this](const boost::system::error_code& error) {
     if (error || stopped_ || paused_) return;
     server_.BeginTurn();
-    engine_.blocked.EndDue(engine_.now_ms);
-    ArmDeadline();
+    EndDueWaits();
   });
 }
 

@@ -38,6 +38,10 @@ class Cron {
   void Stop();
   // Called at each tick.
   void OnTick(std::function<void()> task) { tasks_.push_back(std::move(task)); }
+  // No blocked client times out while `condition` holds.
+  void DeferTimeoutsWhile(std::function<bool()> condition) {
+    defers_timeouts_ = std::move(condition);
+  }
   // DEBUG PAUSE-CRON.
   void set_paused(bool paused) { paused_ = paused; }
   // DEBUG SET-ACTIVE-EXPIRE.
@@ -50,8 +54,8 @@ class Cron {
   void Arm();
   void TimedTick();
   void Tick();
-  // A wait that ends before the next tick ends in time.
-  void ArmDeadline();
+  // Also arms a timer for a wait that ends before the next tick.
+  void EndDueWaits();
   void RefreshMemory();
   bool MayExpire() const;
   void ExpirySlice();
@@ -65,6 +69,7 @@ class Cron {
   boost::asio::steady_timer timer_;
   boost::asio::steady_timer deadline_timer_;
   std::vector<std::function<void()>> tasks_;
+  std::function<bool()> defers_timeouts_;
   bool stopped_ = false;
   bool paused_ = false;
   bool active_expiry_ = true;

@@ -177,6 +177,9 @@ absl::Status Node::Parts::StartCluster() {
     cluster->Tick();
     server_family.event_classes.Tick(engine);
   });
+  // A hand-over gives up the lease, without which a synced reply closes its connection or relay.
+  cron.DeferTimeoutsWhile(
+      [this] { return replication.failover().under_way() && engine.role->PromisesSyncedWrites(); });
   settings.set_on_tls_loaded([this] { cluster->ReloadCertificates(); });
   return absl::OkStatus();
 }
