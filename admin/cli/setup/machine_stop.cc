@@ -91,12 +91,27 @@ class Departure {
     return absl::OkStatus();
   }
 
+  const wire::Node* SuccessorOf(const wire::Node& primary) const {
+    return BestReplica(cluster_.status(), primary.shard(),
+                       [this](const wire::Node& node) { return !IsOwn(node); });
+  }
+
+  // Gossip reports a restarted replica's copy later than the replica itself does to ClaimStop().
+  std::string WhyNoSuccessor() const {
+    for (const wire::Node* const member : Own().members) {
+      if (OwnsData(*member) && SuccessorOf(*member) == nullptr)
+        return StrCat("no replica elsewhere can take over from ", AddressText(*member));
+    }
+    return "";
+  }
+
   absl::Status Claim(absl::Duration wait) {
     const CliEnvironment& environment = cli_.environment;
     const absl::Time end = environment.now() + wait;
     for (std::string reported;;) {
       RETURN_IF_ERROR(cluster_.Refresh());
       std::string obstacle = WhyIndispensable(cluster_.status(), Own());
+      if (obstacle.empty()) obstacle = WhyNoSuccessor();
       if (obstacle.empty()) obstacle = ClaimStop(cluster_.status(), Own(), claims_);
       if (obstacle.empty()) return absl::OkStatus();
       if (cli_.dry_run || environment.now() >= end)
@@ -109,6 +124,7 @@ class Departure {
     }
   }
 
+  // REQUIRES: Claim() has succeeded.
   absl::Status HandOver(DryRun* rehearsed) {
     wire::FailoverRequest request;
     request.set_refuse_evictions(!cli_.accepts_evictions);
@@ -119,12 +135,7 @@ class Departure {
         members, [&](const wire::Node* node) { return node->id() != cluster_.status().leader(); });
     for (const wire::Node* const primary : members) {
       if (!OwnsData(*primary)) continue;
-      const wire::Node* const replica =
-          BestReplica(cluster_.status(), primary->shard(),
-                      [this](const wire::Node& node) { return !IsOwn(node); });
-      if (replica == nullptr)
-        return absl::FailedPreconditionError(
-            StrCat("no replica elsewhere can take over from ", AddressText(*primary)));
+      const wire::Node* const replica = SuccessorOf(*primary);
       ASSIGN_OR_RETURN(AdminClient* const successor,
                        cluster_.AdminOf(*replica, cli_.connect.timeout()));
       if (cli_.dry_run) {
