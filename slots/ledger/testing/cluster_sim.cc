@@ -110,7 +110,9 @@ bool SimCluster::LoseDiskFor(int host, absl::Duration time) {
   // The others must be able to go on without this disk, and no other may be lost before it is
   // replaced.
   if (!wiped_.empty() || !VotersComplete() || ledger(host) == nullptr) return false;
-  if (ledger(host)->is_voter() && reference_.view().voters.size() < 3) return false;
+  // A leader that removes itself is needed until that change is committed.
+  const bool is_needed = ledger(host)->is_voter() || host == Leader();
+  if (is_needed && reference_.view().voters.size() < 3) return false;
   wiped_.insert(host);
   hosts_.Crash(host);
   disks_[host]->Wipe();
