@@ -149,9 +149,9 @@ class Operator:
         """Waits until the state is the node's first finding, and runs the advised command."""
         finding = self.await_state(node, state, first=True, command=True)
         self.type_command(finding["command"])
-        wait_until(
-            lambda: finding not in self.findings(node), _SECONDS, f"{finding} is gone", pause=0.1
-        )
+        undated = {"since_unix_ms": None}  # A new finding gets its time a moment later.
+        wait_until(lambda: all(one | undated != finding | undated for one in self.findings(node)),
+                   _SECONDS, f"{finding} is gone", pause=0.1)
         return finding
 
     def await_healthy(self, nodes: list[Node]) -> None:
