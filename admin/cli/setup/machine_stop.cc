@@ -131,8 +131,9 @@ class Departure {
     bool handed_over = false;
     // The leader is last, because it may lose its vote with its shard, and an election takes time.
     std::vector<const wire::Node*> members = Own().members;
-    std::ranges::stable_partition(
-        members, [&](const wire::Node* node) { return node->id() != cluster_.status().leader(); });
+    std::stable_partition(members.begin(), members.end(), [&](const wire::Node* node) {
+      return node->id() != cluster_.status().leader();
+    });
     for (const wire::Node* const primary : members) {
       if (!OwnsData(*primary)) continue;
       const wire::Node* const replica = SuccessorOf(*primary);
