@@ -151,6 +151,16 @@ system_library(
     packages = ["nlohmann_json"],
 )
 
+header_library(
+    name = "rapidjson",
+    header = "rapidjson/reader.h",
+)
+
+system_library(
+    name = "re2",
+    packages = ["re2"],
+)
+
 system_library(
     name = "gtest",
     packages = [

@@ -36,6 +36,12 @@ constexpr Category kOwn[] = {
     {Acl::kTransaction, "transaction"},
     {Acl::kScripting, "scripting"},
     {Acl::kArray, "array"},
+    {Acl::kJson, "json"},
+    {Acl::kBloom, "bloom"},
+    {Acl::kCuckoo, "cuckoo"},
+    {Acl::kCms, "cms"},
+    {Acl::kTopK, "topk"},
+    {Acl::kTDigest, "tdigest"},
 };
 constexpr size_t kOwnCount = std::size(kOwn);
 static_assert(kOwn[kOwnCount - 1].bit == BitOf(kOwnCount - 1),

@@ -105,6 +105,12 @@ enum class Acl : uint64_t {
   kTransaction = 1u << 19,
   kScripting = 1u << 20,
   kArray = 1u << 21,
+  kJson = 1u << 22,
+  kBloom = 1u << 23,
+  kCuckoo = 1u << 24,
+  kCms = 1u << 25,
+  kTopK = 1u << 26,
+  kTDigest = 1u << 27,
 };
 std::true_type IsBitmask(Acl);
 constexpr Acl BitOf(size_t category) { return static_cast<Acl>(uint64_t{1} << category); }

@@ -17,6 +17,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <string_view>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "absl/types/span.h"
@@ -40,7 +41,8 @@ enum class ValueKind : uint8_t {
   kStream = 6,
   kArray = 7,
   kVectorSet = 8,
-  kLast = kVectorSet,
+  kExtension = 9,  // Any ExtensionType.
+  kLast = kExtension,
 };
 
 // How a value is kept, as OBJECT ENCODING reports it (4 bits in entries). Each encoding has a row
@@ -98,6 +100,7 @@ inline constexpr ValueKindRow kValueKinds[] = {
     {ValueKind::kStream, "stream", ModuleKeyType::kStream},
     {ValueKind::kArray, "array", ModuleKeyType::kArray},
     {ValueKind::kVectorSet, "vectorset", ModuleKeyType::kModule},  // A module's type in Redis.
+    {ValueKind::kExtension, "extension", ModuleKeyType::kModule},
 };
 
 struct EncodingRow {
@@ -163,6 +166,7 @@ struct SerialPlace {
   uint64_t next = 0;
   uint64_t further[2] = {};
   const void* at = nullptr;
+  std::vector<uint32_t> trail;  // For a tree: a position on each level.
 };
 
 // How far the parts of a value have been moved (ValueType::Relocate): at its begin in the default
@@ -171,6 +175,7 @@ struct RelocationPlace {
   uint64_t next = 0;
   uint64_t further = 0;
   bool done = false;
+  std::vector<uint32_t> trail;  // For a tree: a position on each level.
 };
 
 // Takes what a value consists of, for a digest that is equal where values are equal.

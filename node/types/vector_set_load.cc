@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "node/codec/module_items.h"
 #include "node/types/vector_set.h"
 #include "node/types/vector_set_type.h"
 
@@ -27,7 +28,7 @@ class VectorSetLoader {
     for (uint64_t i = 0; i < elements_; ++i) {
       if (!ReadNode()) return nullptr;
     }
-    if (!Expect(VectorSetItem::kEnd) || !ResolveLinks()) return nullptr;
+    if (!items_.End() || !ResolveLinks()) return nullptr;
     if (nodes_.empty()) {
       reader_.FailEmpty("a vector set without elements");
       return nullptr;
@@ -46,23 +47,12 @@ class VectorSetLoader {
   // 1 and what rounding adds. Longer vectors would give distances that are no numbers.
   static constexpr float kLengthMax = 1.01f;
 
-  bool Expect(VectorSetItem item) {
-    uint64_t kind;
-    return reader_.Length(&kind) &&
-           (kind == static_cast<uint64_t>(item) || reader_.Fail("another kind of item"));
-  }
-  bool Unsigned(uint64_t* value) {
-    return Expect(VectorSetItem::kUnsigned) && reader_.Length(value);
-  }
-  bool String(std::string_view* text, std::string* scratch) {
-    return Expect(VectorSetItem::kString) && reader_.String(text, scratch);
-  }
-
   bool ReadHead() {
     uint64_t dimensions;
     uint64_t form;
     uint64_t parts;
-    if (!Unsigned(&dimensions) || !Unsigned(&elements_) || !Unsigned(&form) || !Unsigned(&parts)) {
+    if (!items_.Unsigned(&dimensions) || !items_.Unsigned(&elements_) || !items_.Unsigned(&form) ||
+        !items_.Unsigned(&parts)) {
       return false;
     }
     const uint64_t links = form >> 8;
@@ -85,7 +75,7 @@ class VectorSetLoader {
     uint64_t from;
     std::string scratch;
     std::string_view matrix;
-    if (!Unsigned(&from) || !String(&matrix, &scratch)) return false;
+    if (!items_.Unsigned(&from) || !items_.String(&matrix, &scratch)) return false;
     if (from < shape_.dimensions || from > VectorShape::kDimensionsMax ||
         matrix.size() != from * shape_.dimensions * sizeof(float)) {
       return reader_.Fail("a reduction that does not fit the vectors");
@@ -109,21 +99,22 @@ class VectorSetLoader {
     std::string_view name;
     std::string_view attributes;
     std::string_view vector;
-    if (!String(&name, &scratch[0])) return false;
-    if (has_attributes_ && !String(&attributes, &scratch[1])) return false;
-    if (!String(&vector, &scratch[2])) return false;
+    if (!items_.String(&name, &scratch[0])) return false;
+    if (has_attributes_ && !items_.String(&attributes, &scratch[1])) return false;
+    if (!items_.String(&vector, &scratch[2])) return false;
     if (vector.size() != shape_.plain_bytes()) return reader_.Fail("a vector of another size");
     uint64_t numbers;
     uint64_t number;
     uint64_t level;
-    if (!Unsigned(&numbers) || !Unsigned(&number) || !Unsigned(&level)) return false;
+    if (!items_.Unsigned(&numbers) || !items_.Unsigned(&number) || !items_.Unsigned(&level))
+      return false;
     if (level >> kNodeVersionShift != kNodeVersion) return reader_.Fail("an unknown version");
     level &= (uint64_t{1} << kNodeVersionShift) - 1;
     if (level > VectorShape::kLevelMax) return reader_.Fail("a level that is too high");
     const size_t links_begin = links_.size();
     if (!ReadLinks(static_cast<int>(level))) return false;
     uint64_t sizes;
-    if (!Unsigned(&sizes)) return false;
+    if (!items_.Unsigned(&sizes)) return false;
     if (!places_.emplace(number, nodes_.size()).second) return reader_.Fail("a number twice");
     const size_t read = 3 * (level + 2) + (links_.size() - links_begin) - (level + 1);
     if (numbers != read) return reader_.Fail("another number of numbers");
@@ -136,13 +127,13 @@ class VectorSetLoader {
       uint64_t count;
       uint64_t room;
       uint64_t farthest;
-      if (!Unsigned(&count) || !Unsigned(&room)) return false;
+      if (!items_.Unsigned(&count) || !items_.Unsigned(&room)) return false;
       if (count > shape_.room(level)) return reader_.Fail("more links than there is room for");
       links_.push_back(count);
       for (uint64_t i = 0; i < count; ++i) {
-        if (!Unsigned(&links_.emplace_back())) return false;
+        if (!items_.Unsigned(&links_.emplace_back())) return false;
       }
-      if (!Unsigned(&farthest)) return false;
+      if (!items_.Unsigned(&farthest)) return false;
     }
     return true;
   }
@@ -201,6 +192,7 @@ class VectorSetLoader {
   }
 
   RdbReader& reader_;
+  ItemReader items_{reader_};
   VectorShape shape_;
   uint32_t reduced_from_ = 0;
   uint64_t elements_ = 0;

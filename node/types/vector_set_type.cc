@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "node/codec/module_items.h"
 #include "node/codec/rdb_writer.h"
 #include "node/types/vector_set.h"
 
@@ -14,32 +15,6 @@ namespace slotmesh::node {
 namespace {
 
 uint64_t FloatBits(float value) { return std::bit_cast<uint32_t>(value); }
-
-class ItemWriter {
- public:
-  explicit ItemWriter(RdbWriter& writer) : writer_(writer) {}
-
-  void Unsigned(uint64_t value) {
-    Begin(VectorSetItem::kUnsigned);
-    writer_.Length(value);
-  }
-  void Text(std::string_view text) {
-    Begin(VectorSetItem::kString);
-    writer_.String(text);
-  }
-  // Numbers of vectors do not get smaller: no try to compress them.
-  void Bytes(std::string_view bytes) {
-    Begin(VectorSetItem::kString);
-    writer_.Length(bytes.size());
-    writer_.Raw(bytes);
-  }
-  void End() { Begin(VectorSetItem::kEnd); }
-
- private:
-  void Begin(VectorSetItem item) { writer_.Length(static_cast<uint64_t>(item)); }
-
-  RdbWriter& writer_;
-};
 
 std::string ReductionMatrix(const VectorSet& set) {
   const float size = 1 / std::sqrt(static_cast<float>(set.reduced_from()));

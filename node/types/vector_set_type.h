@@ -24,9 +24,6 @@ namespace slotmesh::node {
 inline constexpr uint64_t kVectorSetTypeId = 0xbde72da2bb1eb400;
 inline constexpr int kVectorSetVersionBits = 10;  // The id's lowest.
 
-// What comes in front of each item.
-enum class VectorSetItem : uint8_t { kEnd = 0, kUnsigned = 2, kString = 5 };
-
 // Parts that a set may have or not, as bits.
 inline constexpr uint64_t kHasReduction = 1;
 inline constexpr uint64_t kHasAttributes = 2;

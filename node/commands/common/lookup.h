@@ -45,6 +45,14 @@ inline bool FindStringToWrite(CommandContext& ctx, const HashedKey& key, EntryRe
   return false;
 }
 
+// True if the entry's value is a T. Extension types share one kind, so T::IsOf tells them apart.
+template <typename T>
+bool Holds(const Entry& entry) {
+  if (entry.kind() != T::kKind) return false;
+  if constexpr (T::kKind == ValueKind::kExtension) return T::IsOf(*entry.object()->type);
+  return true;
+}
+
 // Sets *object to the value of type T, null if the key is absent. False, with WRONGTYPE replied,
 // for any other value.
 template <typename T>
@@ -52,7 +60,7 @@ bool FindObject(CommandContext& ctx, const HashedKey& key, const T** object) {
   const Entry* entry = FindForReading(ctx, key, ClientLookup(ctx));
   *object = nullptr;
   if (entry == nullptr) return true;
-  if (entry->kind() != T::kKind) {
+  if (!Holds<T>(*entry)) {
     ctx.reply().Error(errors::kWrongType);
     return false;
   }
@@ -66,7 +74,7 @@ bool FindObjectToWrite(CommandContext& ctx, const HashedKey& key, EntryRef* ref,
   *ref = ctx.db().FindWrite(key, ctx.now_ms());
   *object = nullptr;
   if (!*ref) return true;
-  if ((*ref)->kind() != T::kKind) {
+  if (!Holds<T>(**ref)) {
     ctx.reply().Error(errors::kWrongType);
     return false;
   }
