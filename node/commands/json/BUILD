@@ -1,0 +1,14 @@
+# The commands of JSON documents.
+load("//bazel:folder.bzl", "cc_folder")
+
+cc_folder(
+    name = "json",
+    deps = [
+        "//node/commands/common",
+        "//node/engine",
+        "//node/json",
+        "//node/registry",
+        "//slots",
+        "@absl",
+    ],
+)
