@@ -102,16 +102,17 @@ absl::StatusOr<Outsider> AskOutsider(bus::Authenticator& auth, const std::string
   ASSIGN_OR_RETURN(const auto client, Dial(auth, host, bus_port, kPeerCallTimeout));
   ASSIGN_OR_RETURN(const wire::ClusterStatus status, client->Status());
   Outsider outsider;
+  const wire::Node* self = &status.unlisted_self();
   for (const wire::Node& node : status.nodes()) {
     outsider.slots |= slots::SlotSet::Parse(node.slots()).value_or(slots::SlotSet());
-    if (!node.myself()) continue;
-    outsider.info = {.id = slots::NodeId::FromHex(node.id()).value_or(slots::NodeId()),
-                     .zone = node.zone(),
-                     .arbiter = RoleOf(node) == NodeRole::kArbiter,
-                     .labels = {.no_failover = node.no_failover()}};
-    outsider.machine = node.machine();
-    outsider.keys = node.keys();
+    if (node.myself()) self = &node;
   }
+  outsider.info = {.id = slots::NodeId::FromHex(self->id()).value_or(slots::NodeId()),
+                   .zone = self->zone(),
+                   .arbiter = RoleOf(*self) == NodeRole::kArbiter,
+                   .labels = {.no_failover = self->no_failover()}};
+  outsider.machine = self->machine();
+  outsider.keys = self->keys();
   return outsider;
 }
 

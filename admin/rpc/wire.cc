@@ -49,9 +49,8 @@ void AddState(const NodeState& state, wire::Node* out) {
   out->set_commands_per_second(static_cast<double>(state.report->commands_per_second));
 }
 
-void AddNode(const ClusterView& view, const NodeInfo& node, wire::ClusterStatus* status) {
+void FillNode(const ClusterView& view, const NodeInfo& node, wire::Node* out) {
   const ShardInfo* const shard = view.map->ShardOf(node.id);
-  wire::Node* const out = status->add_nodes();
   out->set_id(node.id.ToHex());
   out->set_shard(node.shard.ToHex());
   out->set_host(node.ip);
@@ -103,7 +102,9 @@ wire::ClusterStatus ToWire(const ClusterView& view) {
   status.set_term(view.ledger.term);
   status.set_index(view.ledger.index);
   if (const auto age = view.BackupAgeSeconds()) status.set_backup_age_seconds(*age);
-  for (const NodeInfo& node : view.map->data().nodes) AddNode(view, node, &status);
+  for (const NodeInfo& node : view.map->data().nodes) FillNode(view, node, status.add_nodes());
+  if (view.map->FindNode(view.myself) == nullptr)
+    FillNode(view, view.own_info, status.mutable_unlisted_self());
   for (const NodeState& state : view.nodes) {
     if (view.map->FindNode(state.id) != nullptr) continue;
     wire::Node* const out = status.add_nodes();

@@ -203,6 +203,8 @@ admin::ClusterView ClusterObserver::BuildView() const {
       .activity = activity_,
       .balances_load = BalancePolicyOf(sources_.engine.config).has_value(),
       .finding_starts = finding_starts_};
+  // A dry run may ask a new node for its machine before the first Tick().
+  view.machines.Set(view.myself, slots::MachineNamed(sources_.engine.config.cluster_machine));
   for (const slots::NodeInfo& node : view.map->data().nodes) {
     admin::NodeState& out = view.nodes.emplace_back(
         node.id == view.myself ? OwnState() : PeerState(node.id, remembered));
