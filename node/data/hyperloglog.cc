@@ -8,6 +8,7 @@
 
 #include "absl/container/inlined_vector.h"
 #include "absl/strings/str_cat.h"
+#include "node/data/murmur_hash.h"
 #include "node/simd/kernels.h"
 #include "slots/base/check.h"
 
@@ -31,34 +32,6 @@ constexpr int kValueMax = 32;
 constexpr int kValuesMax = 4;
 // After a change so many runs, from the one before it on, are looked at for joining.
 constexpr int kJoinMax = 5;
-
-uint64_t LoadLittleEndian64(const char* bytes) {
-  static_assert(std::endian::native == std::endian::little);
-  uint64_t word;
-  std::memcpy(&word, bytes, sizeof(word));
-  return word;
-}
-
-// MurmurHash64A by Austin Appleby (public domain), for little-endian reading.
-uint64_t MurmurHash64A(std::string_view bytes, uint64_t seed) {
-  constexpr uint64_t kMultiplier = 0xc6a4a7935bd1e995;
-  constexpr int kShift = 47;
-  uint64_t hash = seed ^ (bytes.size() * kMultiplier);
-  size_t at = 0;
-  for (; at + 8 <= bytes.size(); at += 8) {
-    uint64_t word = LoadLittleEndian64(bytes.data() + at) * kMultiplier;
-    word ^= word >> kShift;
-    hash = (hash ^ (word * kMultiplier)) * kMultiplier;
-  }
-  if (at < bytes.size()) {
-    uint64_t rest = 0;
-    std::memcpy(&rest, bytes.data() + at, bytes.size() - at);
-    hash = (hash ^ rest) * kMultiplier;
-  }
-  hash ^= hash >> kShift;
-  hash *= kMultiplier;
-  return hash ^ (hash >> kShift);
-}
 
 // --- Dense registers: a stream of 6-bit numbers, low bits first. ---
 
@@ -328,7 +301,7 @@ void CacheHllCount(char* bytes, uint64_t count) {
 
 std::optional<uint64_t> CachedHllCount(std::string_view bytes) {
   if ((static_cast<uint8_t>(bytes[kCountTopAt]) & kOutOfDate) != 0) return std::nullopt;
-  return LoadLittleEndian64(bytes.data() + kCountAt);
+  return LoadLittleEndian<uint64_t>(bytes.data() + kCountAt);
 }
 
 bool MergeHll(std::string_view bytes, HllRegisters* registers) {
