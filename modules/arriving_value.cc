@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "modules/process.h"
+#include "node/codec/module_items.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::modules {
@@ -28,23 +29,23 @@ bool ArrivingValue::AddItem(node::RdbReader& part) {
   writer_.Byte(byte);
   uint64_t number;
   std::string_view raw;
-  switch (const auto opcode = static_cast<IoOpcode>(byte)) {
-    case IoOpcode::kEnd:
+  switch (const auto opcode = static_cast<node::ModuleItem>(byte)) {
+    case node::ModuleItem::kEnd:
       complete_ = true;
       return true;
-    case IoOpcode::kSigned:
-    case IoOpcode::kUnsigned:
+    case node::ModuleItem::kSigned:
+    case node::ModuleItem::kUnsigned:
       if (!part.Length(&number)) return false;
       writer_.Length(number);
       return true;
-    case IoOpcode::kFloat:
-    case IoOpcode::kDouble:
-      if (!part.Raw(opcode == IoOpcode::kFloat ? sizeof(float) : sizeof(double), &raw)) {
+    case node::ModuleItem::kFloat:
+    case node::ModuleItem::kDouble:
+      if (!part.Raw(opcode == node::ModuleItem::kFloat ? sizeof(float) : sizeof(double), &raw)) {
         return false;
       }
       writer_.Raw(raw);
       return true;
-    case IoOpcode::kString:
+    case node::ModuleItem::kString:
       return AddString(part);
   }
   return part.Fail("unknown opcode in a module's value");

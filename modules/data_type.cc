@@ -11,12 +11,13 @@
 #include "modules/key_metadata.h"
 #include "modules/process.h"
 #include "modules/string.h"
+#include "node/codec/module_items.h"
 #include "node/engine/engine.h"
 #include "slots/base/strings.h"
 
-using slotmesh::modules::IoOpcode;
 using slotmesh::modules::LazyName;
 using slotmesh::modules::ModuleValue;
+using slotmesh::node::ModuleItem;
 
 namespace {
 
@@ -64,7 +65,7 @@ void RedisModuleType::Serialise(const Object& object, slotmesh::node::RdbWriter&
   RedisModuleIO io(*this, writer);
   const auto watched = Watch("rdb_save", *this, writer.place().key);
   if (methods.rdb_save != nullptr) methods.rdb_save(&io, ValueOf(object));
-  writer.Length(static_cast<uint64_t>(IoOpcode::kEnd));
+  writer.Length(static_cast<uint64_t>(ModuleItem::kEnd));
 }
 
 void RedisModuleType::Digest(const Object& object, slotmesh::node::DigestSink& sink) const {
@@ -129,7 +130,7 @@ bool RedisModuleType::Rewrite(
   return !io.error;
 }
 
-slotmesh::node::RdbWriter* RedisModuleIO::Begin(IoOpcode opcode) {
+slotmesh::node::RdbWriter* RedisModuleIO::Begin(ModuleItem opcode) {
   if (error || writer == nullptr) return nullptr;
   writer->DrainIfFull();
   writer->Raw(header);
@@ -138,11 +139,11 @@ slotmesh::node::RdbWriter* RedisModuleIO::Begin(IoOpcode opcode) {
   return writer;
 }
 
-bool RedisModuleIO::Expect(IoOpcode opcode) {
+bool RedisModuleIO::Expect(ModuleItem opcode) {
   uint64_t found = 0;
   if (error || reader == nullptr || !reader->Length(&found)) Fail();
-  if (found == static_cast<uint64_t>(IoOpcode::kSigned)) {
-    found = static_cast<uint64_t>(IoOpcode::kUnsigned);
+  if (found == static_cast<uint64_t>(ModuleItem::kSigned)) {
+    found = static_cast<uint64_t>(ModuleItem::kUnsigned);
   }
   if (found != static_cast<uint64_t>(opcode)) Fail();
   return !error;
@@ -207,7 +208,7 @@ namespace {
 
 bool ReadEnd(node::RdbReader& reader) {
   uint64_t end;
-  return reader.Length(&end) && end == static_cast<uint64_t>(IoOpcode::kEnd);
+  return reader.Length(&end) && end == static_cast<uint64_t>(ModuleItem::kEnd);
 }
 
 absl::Status Missing(uint64_t id) {
@@ -298,7 +299,7 @@ absl::Status TypeTable::LoadAux(node::RdbReader& reader) {
   }
   const RedisModuleType* type = Find(id);
   if (type == nullptr) return Missing(id);
-  if (type->methods.aux_load == nullptr || opcode != static_cast<uint64_t>(IoOpcode::kUnsigned)) {
+  if (type->methods.aux_load == nullptr || opcode != static_cast<uint64_t>(ModuleItem::kUnsigned)) {
     return Unreadable("data besides the keys", *type);
   }
   reader.set_place({});
@@ -320,7 +321,7 @@ void TypeTable::SaveAux(Part part, node::RdbWriter& writer) {
     node::RdbWriter header(&io.header);
     header.Opcode(node::RdbOpcode::kModuleAux);
     header.Length(type->id);
-    header.Length(static_cast<uint64_t>(IoOpcode::kUnsigned));
+    header.Length(static_cast<uint64_t>(ModuleItem::kUnsigned));
     header.Length(static_cast<uint64_t>(when));
     if (methods.aux_save2 != nullptr) {
       // A module that has nothing to say does not make the file its own.
@@ -331,7 +332,7 @@ void TypeTable::SaveAux(Part part, node::RdbWriter& writer) {
       io.header.clear();
       methods.aux_save(&io, when);
     }
-    writer.Length(static_cast<uint64_t>(IoOpcode::kEnd));
+    writer.Length(static_cast<uint64_t>(ModuleItem::kEnd));
   }
 }
 

@@ -15,22 +15,9 @@
 #include "absl/types/span.h"
 #include "modules/context.h"
 #include "modules/data_type.h"
+#include "node/codec/module_items.h"
 #include "node/codec/rdb_reader.h"
 #include "node/codec/rdb_writer.h"
-
-namespace slotmesh::modules {
-
-// What comes in front of each part of a value. On disk: never renumber.
-enum class IoOpcode : uint8_t {
-  kEnd = 0,
-  kSigned = 1,    // Written only for members older than node::kModuleValuesProtocol.
-  kUnsigned = 2,  // Signed numbers too, as Redis and Valkey write them.
-  kFloat = 3,
-  kDouble = 4,
-  kString = 5,
-};
-
-}  // namespace slotmesh::modules
 
 struct RedisModuleIO {
   using Emit = absl::FunctionRef<void(absl::Span<const std::string_view>)>;
@@ -53,9 +40,9 @@ struct RedisModuleIO {
       : owner(of), emit(to), name(place.key), database(place.database) {}
 
   // Ready for the next part; null if nothing may be written.
-  slotmesh::node::RdbWriter* Begin(slotmesh::modules::IoOpcode opcode);
+  slotmesh::node::RdbWriter* Begin(slotmesh::node::ModuleItem opcode);
   // Sets `error` unless the next item has this opcode. kUnsigned also accepts kSigned.
-  bool Expect(slotmesh::modules::IoOpcode opcode);
+  bool Expect(slotmesh::node::ModuleItem opcode);
   // What could not be read.
   void Fail() { error = true; }
 

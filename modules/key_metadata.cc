@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "modules/io.h"
+#include "node/codec/module_items.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::modules {
@@ -87,7 +88,7 @@ void KeyMetadata::Serialise(node::RdbWriter& writer) const {
     }
     item.of->config.rdb_save(&io, nullptr, &item.value);
     if (!io.header.empty()) continue;
-    items.Length(static_cast<uint64_t>(IoOpcode::kEnd));
+    items.Length(static_cast<uint64_t>(node::ModuleItem::kEnd));
     ++classes;
   }
   if (classes == 0) return;
@@ -153,7 +154,7 @@ absl::StatusOr<std::unique_ptr<node::KeyMetadata>> MetadataClasses::Load(
       if (metadata == nullptr) metadata = std::make_unique<KeyMetadata>();
       metadata->Set(of, value);
     }
-    if ((result == 0 || result == 1) && io.Expect(IoOpcode::kEnd)) return absl::OkStatus();
+    if ((result == 0 || result == 1) && io.Expect(node::ModuleItem::kEnd)) return absl::OkStatus();
     return absl::DataLossError(StrCat("module '", of->module->name,
                                       "' cannot read a key's metadata of class '", of->name, "'"));
   });

@@ -7,7 +7,7 @@
 #include "node/codec/dump.h"
 #include "node/codec/rdb_writer.h"
 #include "node/types/load_value.h"
-#include "node/types/vector_set.h"
+#include "node/types/module_form.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -82,8 +82,9 @@ std::optional<EncodedValue> EncodedValue::AtStartOf(RdbType form, std::string_vi
   ValueWalk walk(bytes, release);
   if (!walk.Pass(node::RdbFormOf(form).shape + 1)) return std::nullopt;  // Without the key.
   EncodedValue value;
-  const bool has_vectors = form == RdbType::kModule2 && node::IsVectorSet(node::RdbReader(bytes));
-  value.kind_ = has_vectors ? ValueKind::kVectorSet : row->kind;
+  const node::ValueType* const built_in =
+      form == RdbType::kModule2 ? node::BuiltInTypeOf(node::RdbReader(bytes), {}) : nullptr;
+  value.kind_ = built_in != nullptr ? built_in->kind() : row->kind;
   value.stored_form_ = form;
   value.element_shape_ = row->element_shape;
   value.body_ = walk.reader().Since(0);

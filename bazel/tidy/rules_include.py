@@ -56,6 +56,7 @@ LAYERS = (
     "node/commands/server",
     "node/commands/sentinel",
     "node/commands",
+    "node/extensions",
     "node/persist",
     "node/replication",
     "node/cluster/link",

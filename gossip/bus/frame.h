@@ -29,7 +29,8 @@ namespace slotmesh::bus {
 //      small messages travel in batches
 //   5  members share users, settings and rotated secrets; the ledger records required modules
 //   6  gossip names the ledger's leader, which is the hub of a large cluster and forwards beats
-inline constexpr uint32_t kProtocolVersion = 6;
+//   7  replication and slot moves carry the values and commands of JSON and the sketches
+inline constexpr uint32_t kProtocolVersion = 7;
 inline constexpr uint32_t kProtocolOldest = 1;  // That this build still speaks.
 
 // The same numbers as bus.proto's Kind.

@@ -13,6 +13,7 @@
 #include "modules/process.h"
 #include "modules/string.h"
 #include "modules/words.h"
+#include "node/codec/module_items.h"
 #include "node/resp/numbers.h"
 #include "slots/base/check.h"
 #include "slots/base/strings.h"
@@ -23,17 +24,18 @@ namespace {
 // --- Writing. ---
 
 void SaveUnsigned(RedisModuleIO* io, uint64_t value) noexcept {
-  if (node::RdbWriter* writer = io->Begin(IoOpcode::kUnsigned)) writer->Length(value);
+  if (node::RdbWriter* writer = io->Begin(node::ModuleItem::kUnsigned)) writer->Length(value);
 }
 void SaveSigned(RedisModuleIO* io, int64_t value) noexcept {
   const ClusterView* cluster = TheModules().cluster();
   const bool old_readers = cluster != nullptr && cluster->protocol() < node::kModuleValuesProtocol;
-  if (node::RdbWriter* writer = io->Begin(old_readers ? IoOpcode::kSigned : IoOpcode::kUnsigned)) {
+  if (node::RdbWriter* writer =
+          io->Begin(old_readers ? node::ModuleItem::kSigned : node::ModuleItem::kUnsigned)) {
     writer->Length(static_cast<uint64_t>(value));
   }
 }
 void SaveStringBuffer(RedisModuleIO* io, const char* bytes, size_t size) noexcept {
-  if (node::RdbWriter* writer = io->Begin(IoOpcode::kString)) {
+  if (node::RdbWriter* writer = io->Begin(node::ModuleItem::kString)) {
     writer->StreamString({bytes, size});
   }
 }
@@ -41,12 +43,13 @@ void SaveString(RedisModuleIO* io, RedisModuleString* string) noexcept {
   SaveStringBuffer(io, string->view().data(), string->view().size());
 }
 void SaveDouble(RedisModuleIO* io, double value) noexcept {
-  if (node::RdbWriter* writer = io->Begin(IoOpcode::kDouble)) writer->BinaryDouble(value);
+  if (node::RdbWriter* writer = io->Begin(node::ModuleItem::kDouble)) writer->BinaryDouble(value);
 }
 void SaveFloat(RedisModuleIO* io, float value) noexcept {
   char bytes[sizeof(value)];
   std::memcpy(bytes, &value, sizeof(value));
-  if (node::RdbWriter* writer = io->Begin(IoOpcode::kFloat)) writer->Raw({bytes, sizeof(bytes)});
+  if (node::RdbWriter* writer = io->Begin(node::ModuleItem::kFloat))
+    writer->Raw({bytes, sizeof(bytes)});
 }
 // As a text with all its bits.
 void SaveLongDouble(RedisModuleIO* io, long double value) noexcept {
@@ -59,7 +62,7 @@ void SaveLongDouble(RedisModuleIO* io, long double value) noexcept {
 
 uint64_t LoadUnsigned(RedisModuleIO* io) noexcept {
   uint64_t value = 0;
-  if (io->Expect(IoOpcode::kUnsigned) && !io->reader->Length(&value)) io->Fail();
+  if (io->Expect(node::ModuleItem::kUnsigned) && !io->reader->Length(&value)) io->Fail();
   return io->error ? 0 : value;
 }
 
@@ -68,7 +71,7 @@ int64_t LoadSigned(RedisModuleIO* io) noexcept { return static_cast<int64_t>(Loa
 // The next string of a value; empty after an error.
 struct LoadedText {
   explicit LoadedText(RedisModuleIO* io) {
-    if (io->Expect(IoOpcode::kString) && !io->reader->String(&view, &scratch)) io->Fail();
+    if (io->Expect(node::ModuleItem::kString) && !io->reader->String(&view, &scratch)) io->Fail();
     if (io->error) {
       view = {};
     } else if (io->detached != nullptr && !io->detached->empty() &&
@@ -110,13 +113,13 @@ char* LoadStringBuffer(RedisModuleIO* io, size_t* size) noexcept {
 }
 double LoadDouble(RedisModuleIO* io) noexcept {
   double value = 0;
-  if (io->Expect(IoOpcode::kDouble) && !io->reader->BinaryDouble(&value)) io->Fail();
+  if (io->Expect(node::ModuleItem::kDouble) && !io->reader->BinaryDouble(&value)) io->Fail();
   return io->error ? 0 : value;
 }
 float LoadFloat(RedisModuleIO* io) noexcept {
   float value = 0;
   std::string_view bytes;
-  if (!io->Expect(IoOpcode::kFloat)) return 0;
+  if (!io->Expect(node::ModuleItem::kFloat)) return 0;
   if (!io->reader->Raw(sizeof(value), &bytes)) {
     io->Fail();
     return 0;

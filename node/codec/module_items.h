@@ -14,10 +14,11 @@
 
 namespace slotmesh::node {
 
+// On disk: never renumber.
 enum class ModuleItem : uint8_t {
   kEnd = 0,
-  kSigned = 1,
-  kUnsigned = 2,
+  kSigned = 1,    // Written only for members older than kModuleValuesProtocol.
+  kUnsigned = 2,  // Signed numbers too, as Redis and Valkey write them.
   kFloat = 3,
   kDouble = 4,
   kString = 5,

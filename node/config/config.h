@@ -40,6 +40,7 @@ enum class OomScoreAdj : uint8_t { kNo = 0, kRelative = 1, kAbsolute = 2 };
 enum class PubsubDefault : uint8_t { kResetChannels = 0, kAllChannels = 1 };
 enum class TlsAuthClients : uint8_t { kNo = 0, kYes = 1, kOptional = 2 };
 enum class ActiveDefrag : uint8_t { kNo = 0, kYes = 1, kAuto = 2 };
+enum class BloomFormat : uint8_t { kRedis = 0, kValkey = 1 };
 enum class EndpointType : uint8_t { kIp = 0, kHostname = 1, kUnknown = 2 };
 enum class PropagationError : uint8_t { kIgnore = 0, kPanic = 1, kPanicOnReplicas = 2 };
 enum class RdbVersionCheck : uint8_t { kStrict = 0, kRelaxed = 1 };
@@ -250,6 +251,12 @@ struct Config {
   int64_t stream_node_max_entries = 100;
   int64_t stream_idmp_duration = 100, stream_idmp_maxsize = 100;
   int64_t array_slice_size = 4096, array_sparse_kmin = 5, array_sparse_kmax = 10;
+  bool builtin_json = true, builtin_sketches = true;
+  BloomFormat bf_format = BloomFormat::kRedis;
+  double bf_error_rate = 0.01;
+  int64_t bf_initial_size = 100, bf_expansion_factor = 2;
+  int64_t cf_bucket_size = 2, cf_initial_size = 1024, cf_max_iterations = 20;
+  int64_t cf_expansion_factor = 1, cf_max_expansions = 32;
   bool vset_force_single_threaded_execution = false;
 
   // Persistence.

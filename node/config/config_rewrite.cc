@@ -140,9 +140,7 @@ absl::Status RewriteFailed(int error) {
   return absl::UnavailableError(StrCat("Rewriting config file: ", strerror(error)));
 }
 
-bool IsOfExtension(std::string_view name) {
-  return name[0] != '#' && name.find('.') != name.npos && FindDirective(name) == nullptr;
-}
+bool IsOfExtension(std::string_view name) { return name[0] != '#' && name.find('.') != name.npos; }
 
 // The directive's lines, as they are wanted, stand where the first of them stood, or `at_end`.
 std::string WithLines(std::string_view old_text, std::string_view directive,
@@ -176,7 +174,7 @@ std::string ConfigStore::RewriteText(std::string_view old_text, RewriteExtent ex
   const Config own = OwnConfig();
   std::string appended;
   for (const Directive& directive : AllDirectives()) {
-    if (directive.Has(kRepeated)) continue;
+    if (directive.Has(kRepeated) || IsReplaced(directive)) continue;
     const std::string value = directive.Get(own);
     const Occurrences& found = occurrences[&directive];
     const bool stays = !found.all.empty()
@@ -257,6 +255,7 @@ std::string ConfigStore::RewriteOthers(std::string_view old_text) const {
     if (setting == settings.end()) {
       // A module's that is gone would keep the server from starting.
       const bool is_orphan = words.has_value() && !words->empty() &&
+                             FindDirective((*words)[0]) == nullptr &&
                              (IsOfExtension((*words)[0]) || extension_->EverHad((*words)[0]));
       if (!is_orphan) text += line.text + "\n";
       continue;

@@ -60,7 +60,7 @@ std::optional<SettingState> ConfigStore::StateOf(std::string_view name) const {
 std::vector<SettingState> ConfigStore::States() const {
   std::vector<SettingState> states;
   for (const Directive& directive : AllDirectives()) {
-    if (!directive.Has(kRepeated)) states.push_back(StateOf(directive));
+    if (!directive.Has(kRepeated) && !IsReplaced(directive)) states.push_back(StateOf(directive));
   }
   if (extension_ == nullptr) return states;
   for (const ConfigExtension::Setting& setting : extension_->Settings()) {
@@ -92,7 +92,7 @@ absl::StatusOr<ConfigStore::NameValue> ConfigStore::CheckShared(std::string_view
   const Directive* const directive = FindDirective(before->name);
   if (directive != nullptr && !directive->IsShareable())
     return NotShared(name, WhyNotShareable(*directive));
-  if (directive != nullptr && !directive->Has(kCheckedByUse)) {
+  if (directive != nullptr && !directive->Has(kCheckedByUse) && !IsReplaced(*directive)) {
     Config scratch = config_;
     const absl::Status parsed = SetFromText(*directive, value, &scratch);
     if (!parsed.ok()) return NotShared(name, ToStd(parsed.message()));

@@ -246,7 +246,7 @@ std::vector<ConfigStore::NameValue> ConfigStore::Get(
     absl::Span<const std::string_view> patterns) const {
   std::vector<NameValue> found;
   for (const Directive& directive : DirectivesThatMayMatch(patterns)) {
-    if (directive.Has(kRepeated)) continue;
+    if (directive.Has(kRepeated) || IsReplaced(directive)) continue;
     for (const std::string_view name : {directive.name, directive.alias}) {
       const auto wanted = [&](std::string_view pattern) {
         if (directive.Has(kHidden)) return EqualsIgnoreCase(pattern, name);

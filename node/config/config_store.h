@@ -209,6 +209,10 @@ class ConfigStore {
   std::string RewriteOthers(std::string_view text) const;
   // The words after the name, for each included line of this directive or module setting.
   std::vector<std::vector<std::string>> IncludedLines(std::string_view name) const;
+  // True while a module's setting of the same name hides the directive.
+  bool IsReplaced(const Directive& directive) const {
+    return extension_ != nullptr && extension_->Has(directive.name);
+  }
   std::string Shown(const Directive& directive) const;
 
   std::string version_;

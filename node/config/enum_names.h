@@ -29,6 +29,7 @@ inline constexpr EnumName kOomAdjustments[] = {
 inline constexpr EnumName kPubsubDefaults[] = {{"allchannels", 1}, {"resetchannels", 0}};
 inline constexpr EnumName kTlsAuths[] = {{"no", 0}, {"yes", 1}, {"optional", 2}};
 inline constexpr EnumName kActiveDefrags[] = {{"no", 0}, {"yes", 1}, {"auto", 2}};
+inline constexpr EnumName kBloomFormats[] = {{"redis", 0}, {"valkey", 1}};
 inline constexpr EnumName kTlsUsers[] = {{"CN", 1}, {"URI", 2}, {"off", 0}};
 inline constexpr EnumName kConfigSaves[] = {{"sync", 0}, {"best-effort", 1}};
 inline constexpr EnumName kEndpointTypes[] = {{"ip", 0}, {"hostname", 1}, {"unknown-endpoint", 2}};

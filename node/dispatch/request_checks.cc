@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "node/dispatch/any_command.h"
 #include "node/dispatch/module_call.h"
 #include "node/dispatch/script_errors.h"
 #include "node/engine/access_control.h"
@@ -33,25 +34,6 @@ constexpr Flag kHasEffects = Flag::kWrite | Flag::kMayReplicate;
   return Refusal(code, text);
 }
 [[gnu::cold, gnu::noinline]] Verdict Wait(ParkReason reason) { return Refusal::Wait(reason); }
-
-// True if `test` holds for the command. For EXEC, also if it holds for any queued command.
-template <typename Test>
-bool AnyCommand(const Request& r, Test test) {
-  if (test(*r.command, r.args)) return true;
-  if (!Has(r.command->flags(), Flag::kRunsTransaction)) return false;
-  const std::vector<QueuedCommand>& queued = r.client.transaction.queued;
-  return std::any_of(queued.begin(), queued.end(),
-                     [&](const QueuedCommand& one) { return test(*one.command, one.args.view()); });
-}
-
-[[gnu::noinline]] bool AnyHas(const Request& r, Flag flag) {
-  return AnyCommand(r, [flag](const Command& command, Args) { return Has(command.flags(), flag); });
-}
-
-[[gnu::noinline]] bool AnyLacks(const Request& r, Flag flag) {
-  return AnyCommand(r,
-                    [flag](const Command& command, Args) { return !Has(command.flags(), flag); });
-}
 
 // Empty if the arguments are malformed. The handler reports that.
 [[gnu::noinline]] slots::KeyRefs KeysOf(const Command& command, Args args) {
@@ -103,6 +85,14 @@ Verdict CommandExists(Request& r) {
 Verdict CommandIsVisible(Request& r) {
   if (r.client.Sees(*r.command)) return kPass;
   return Refused(Code::kUnknownCommand, UnknownCommand(r.args));
+}
+
+Verdict CommandIsNotReplaced(Request& r) {
+  if (!IsExtensionRow(r.command->spec())) return kPass;
+  const Command* current = r.engine.registry.FindOriginal(r.command->full_name());
+  if (current != nullptr && &current->spec() == &r.command->spec()) return kPass;
+  return Refused(Code::kUnknownCommand,
+                 "ERR a module has replaced the command since it was queued");
 }
 
 // A container accepts no arguments except subcommands, even if it also works alone (COMMAND).
@@ -346,6 +336,14 @@ Verdict ServerTakesWrites(Request& r) {
   return kPass;
 }
 
+Verdict MembersKnowTypes(Request& r) {
+  const auto writes_extension = [](const Command& command, Args) {
+    return IsExtensionRow(command.spec()) && Has(command.flags(), Flag::kWrite);
+  };
+  if (!Has(r.flags(), Flag::kWrite) || !AnyCommand(r, writes_extension)) return kPass;
+  return r.engine.role->AdmitExtensionWrite();
+}
+
 Verdict DataIsNotStale(Request& r) {
   if (!r.engine.replication.stale || r.engine.config.replica_serve_stale_data) return kPass;
   const auto needs_link = [&r](const Command& command, Args args) {
@@ -469,6 +467,7 @@ bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
                  NoScriptIsBusy,
                  MemoryAfterEviction,
                  ServerTakesWrites,
+                 MembersKnowTypes,
                  NotPaused,
                  NoKeyIsHeld>(request);
 }
@@ -494,6 +493,7 @@ bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
                  ClientFitsLimit,
                  MemoryAfterEviction,
                  ServerTakesWrites,
+                 MembersKnowTypes,
                  AllowedWhileSubscribed,
                  AllowedForReplicas,
                  DataIsNotStale,
@@ -504,7 +504,7 @@ bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
 
 // EXEC has passed the client's list with the flags and keys of all queued commands.
 Verdict CheckQueuedCommand(Request& request) {
-  return InOrder<UserMayRun>(request);
+  return InOrder<CommandIsNotReplaced, UserMayRun>(request);
 }
 
 [[gnu::flatten]] Verdict CheckScriptCall(Request& request) {
@@ -518,6 +518,7 @@ Verdict CheckQueuedCommand(Request& request) {
                  UserMayRun,
                  ScriptMayWrite,
                  If<BeforeFirstWrite, ServerTakesWrites>,
+                 MembersKnowTypes,
                  MemoryForInnerCall,
                  NoKeyIsHeld,
                  NoteScriptWrite,
@@ -539,7 +540,7 @@ Verdict CheckQueuedCommand(Request& request) {
                  If<ByScriptRules, ServerTakesWrites, DataIsNotStale>,
                  If<AsUser, LoggedIn, UserMayRun>,
                  If<IsWrite, NoKeyIsHeld>,
-                 If<ObeysRouting, SlotIsServed, ScriptStaysInSlot>>(request);
+                 If<ObeysRouting, MembersKnowTypes, SlotIsServed, ScriptStaysInSlot>>(request);
 }
 
 // The command was admitted where it first ran. To refuse it here would make the copies differ.

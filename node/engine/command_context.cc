@@ -52,4 +52,12 @@ int CommandContext::EffectSlot() const {
   return slots::HashSlot(args_[keys[0].word]);
 }
 
+bool RunsClientRequest(const Engine& engine) {
+  bool of_client = false;
+  for (const RunningCommand* one = &engine.running; one != nullptr; one = one->outer) {
+    if (one->context != nullptr) of_client = one->context->origin() == RequestOrigin::kClient;
+  }
+  return of_client;
+}
+
 }  // namespace slotmesh::node

@@ -111,6 +111,9 @@ class CommandContext {
   uint64_t redacted_ = 0;  // A bit a word.
 };
 
+// False in a module's timer, and in whatever a primary's stream causes.
+bool RunsClientRequest(const Engine& engine);
+
 }  // namespace slotmesh::node
 
 #endif  // SLOTMESH_NODE_ENGINE_COMMAND_CONTEXT_H_

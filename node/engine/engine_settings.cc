@@ -50,7 +50,6 @@ void ApplyKeyspace(const Config& config, Engine& engine) {
 }
 
 void ApplyTypes(const Config& config, Engine& engine) {
-  ModuleValues* module_values = engine.type_settings.module_values;
   engine.type_settings = {
       .hash_max_listpack_entries = config.hash_max_listpack_entries,
       .hash_max_listpack_value = config.hash_max_listpack_value,
@@ -65,8 +64,9 @@ void ApplyTypes(const Config& config, Engine& engine) {
       .stream_node_max_entries = config.stream_node_max_entries,
       .sanitize = config.sanitize_dump_payload == SanitizePayload::kYes,
       .hash_seed = engine.keyspace.hash_seed(),
+      .module_values = engine.type_settings.module_values,
+      .extension_types = engine.type_settings.extension_types,
   };
-  engine.type_settings.module_values = module_values;
 }
 
 }  // namespace

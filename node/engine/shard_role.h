@@ -50,6 +50,8 @@ class ShardRole {
 
   // Decides whether a request that names, reads or writes keys may run on this node now.
   virtual Verdict Admit(const SlotRequest& request, const Client& client) = 0;
+  // Refuses writes of extension types while a member could not replicate or load them.
+  virtual Verdict AdmitExtensionWrite() const = 0;
   // True while replies to writes may be sent (SAFETY 7). Otherwise the caller closes the connection
   // (SAFETY 16).
   virtual bool MayAcknowledge() = 0;
@@ -122,6 +124,7 @@ class StandaloneRole : public ShardRole {
   StandaloneRole() : ShardRole(/*in_cluster=*/false) {}
 
   Verdict Admit(const SlotRequest&, const Client&) override { return std::nullopt; }
+  Verdict AdmitExtensionWrite() const override { return std::nullopt; }
   bool MayAcknowledge() override { return true; }
   int64_t LeaseEndNanos() const override { return INT64_MAX; }
   bool MayChange(slots::Slot) override { return true; }

@@ -343,7 +343,8 @@ EntryRef Database::Replace(const HashedKey& key, Entry* entry, UnixMillis now) {
   EntryRef old = FindWrite(key, now);
   if (!old) return Insert(key, entry, now);
   TellDeparture(old, key, Departure::kOverwritten);
-  const bool type_changed = old->kind() != entry->kind();
+  const bool type_changed =
+      entry->is_string() ? !old->is_string() : old->type_name() != entry->type_name();
   Release(Remove(old, key), shared_.lazy_delete);
   const EntryRef ref = InsertNew(key, entry);
   SignalOverwritten(key, type_changed);

@@ -6,6 +6,7 @@
 #include "node/cluster/link/promotion.h"
 #include "node/member/holdings.h"
 #include "node/process/engine_pulse.h"
+#include "node/types/extension_type.h"
 #include "slots/base/strings.h"
 #include "slots/redirect.h"
 
@@ -90,6 +91,15 @@ std::optional<uint64_t> MemberRole::KeysWithoutOffset() const {
                        link->state() == PrimaryLink::State::kLoading;
   if (copying || deps_.engine.loading.active) return std::nullopt;
   return CountKeys(deps_.engine.keyspace, shard->slots);
+}
+
+// A member that this process has never heard does not count, or each restart beside a dead member
+// would stop these writes. If it is an older replica, it notes what it skips (skipped_writes.h).
+Verdict MemberRole::AdmitExtensionWrite() const {
+  if (state_.picture().protocol >= kExtensionTypesProtocol) return std::nullopt;
+  return Refusal(RefusalCode::kWritesRefused,
+                 "ERR a member of the cluster runs an older version of slotmesh that lacks this "
+                 "data type. Upgrade or remove that member first");
 }
 
 int64_t MemberRole::InSyncCopies() const {

@@ -57,6 +57,7 @@ class MemberRole final : public ShardRole {
   Verdict Admit(const SlotRequest& request, const Client& client) override {
     return state_.Admit(request, client);
   }
+  Verdict AdmitExtensionWrite() const override;
   bool MayAcknowledge() override { return state_.MayAcknowledge(); }
   int64_t LeaseEndNanos() const override { return state_.LeaseEndNanos(); }
   bool MayChange(slots::Slot slot) override { return state_.MayChange(slot); }

@@ -115,6 +115,10 @@ enum class Acl : uint64_t {
 std::true_type IsBitmask(Acl);
 constexpr Acl BitOf(size_t category) { return static_cast<Acl>(uint64_t{1} << category); }
 
+// The categories of the commands of extension types (node/types/extension_type.h).
+inline constexpr Acl kExtensionCategories =
+    Acl::kJson | Acl::kBloom | Acl::kCuckoo | Acl::kCms | Acl::kTopK | Acl::kTDigest;
+
 // A short list inside a row. A module's row borrows a list of any length instead.
 template <typename T, size_t kMax>
 class RowList {
@@ -209,6 +213,11 @@ constexpr Acl ImpliedAcl(Flag flags) {
   if (Has(flags, Flag::kPubSub)) acl = acl | Acl::kPubSub;
   if (Has(flags, Flag::kBlocking)) acl = acl | Acl::kBlocking;
   return acl | (Has(flags, Flag::kFast) ? Acl::kFast : Acl::kSlow);
+}
+
+// True for a built-in command of an extension type. A module that replaces it shares its category.
+constexpr bool IsExtensionRow(const CommandSpec& row) {
+  return Has(row.acl, kExtensionCategories) && !Has(row.flags, Flag::kModule);
 }
 
 // A script or a module may use any key, whatever its row declares.

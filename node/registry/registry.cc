@@ -80,7 +80,7 @@ void Command::ReadRow() {
   }
   single_key_ = SingleKey(*spec_);
   ReadFirstKey();
-  works_on_objects_ = Has(spec_->acl, kObjectCategories);
+  works_on_objects_ = Has(spec_->acl, kObjectCategories) || IsExtensionRow(*spec_);
   has_keys_ = spec_->get_keys != nullptr ||
               std::any_of(spec_->keys.begin(), spec_->keys.end(),
                           [](const slots::KeySpec& one) { return one.is_routed(); });

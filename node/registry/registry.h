@@ -55,7 +55,7 @@ class Command {
     if (word >= args.size()) return 0;
     return count_word_ != 0 && args[static_cast<size_t>(count_word_)] == "0" ? 0 : word;
   }
-  // Its values are, or may be, lists, sets, sorted sets, hashes or streams.
+  // Its values are, or may be, lists, sets, sorted sets, hashes, streams or of extension types.
   bool works_on_objects() const { return works_on_objects_; }
   bool has_keys() const { return has_keys_; }
   // Appends the keys of the request `args` to *keys. False if the request is malformed.

@@ -285,8 +285,9 @@ size_t SnapshotWalk::StepBig() {
   Big& big = big_.front();
   const Entry& entry = *big.entry;
   if (big.part_weight == 0 && consumer_.TakesInParts(entry)) {
-    // A part has at least one element, however large that is.
-    big.part_weight = 1 + (entry.is_string() ? 0 : big.weight / (entry.FreeEffort() + 1));
+    // A part of any other value has at least one element, however large that is.
+    const bool cut_anywhere = entry.is_string() || entry.kind() == ValueKind::kExtension;
+    big.part_weight = 1 + (cut_anywhere ? 0 : big.weight / (entry.FreeEffort() + 1));
   }
   const bool in_parts = big.part_weight > 0;
   const size_t weight = in_parts ? big.part_weight : big.weight;

@@ -9,10 +9,9 @@
 #include "node/types/hash.h"
 #include "node/types/hash_template.h"
 #include "node/types/list.h"
-#include "node/types/module_values.h"
+#include "node/types/module_form.h"
 #include "node/types/set.h"
 #include "node/types/stream.h"
-#include "node/types/vector_set.h"
 #include "node/types/zset.h"
 
 namespace slotmesh::node {
@@ -20,11 +19,6 @@ namespace {
 
 // Adapters that give every type's functions the signatures of a FormLoader.
 
-absl::StatusOr<Object*> LoadModuleForm(RdbType, RdbReader& reader, const TypeSettings& settings) {
-  if (IsVectorSet(reader)) return LoadVectorSet(reader);
-  if (settings.module_values != nullptr) return settings.module_values->Load(reader);
-  return absl::UnimplementedError("a value of a module, and no module is loaded");
-}
 absl::StatusOr<Object*> LoadArrayForm(RdbType, RdbReader& reader, const TypeSettings&) {
   return LoadArray(reader);
 }
@@ -71,7 +65,7 @@ constexpr FormLoader kLoaders[] = {
     {RdbType::kHashTemplateListpackRef, LoadTemplateHash},
     {RdbType::kHashTemplateArray, LoadTemplateHash},
     {RdbType::kHashTemplateArrayRef, LoadTemplateHash},
-    {RdbType::kModule2, LoadModuleForm},
+    {RdbType::kModule2, LoadModuleForm, NewModuleFormLoader},
     {RdbType::kStreamListpacks, LoadStream},
     {RdbType::kStreamListpacks2, LoadStream, NewStreamFormLoader},
     {RdbType::kStreamListpacks3, LoadStream},
@@ -110,13 +104,16 @@ absl::StatusOr<Object*> LoadValue(RdbType form, RdbReader& reader, const TypeSet
   return absl::UnimplementedError("a value in a form that is not known");
 }
 
-bool LoadsInParts(RdbType form) {
+bool LoadsInParts(ValueKind kind, RdbType form) {
+  if (form == RdbType::kModule2) return kind == ValueKind::kExtension;
   const FormLoader* loader = FindLoader(form);
   return loader != nullptr && loader->new_loader != nullptr;
 }
 
 std::unique_ptr<ValueLoader> NewValueLoader(RdbType form, const TypeSettings& settings) {
-  return LoadsInParts(form) ? FindLoader(form)->new_loader(form, settings) : nullptr;
+  const FormLoader* loader = FindLoader(form);
+  if (loader == nullptr || loader->new_loader == nullptr) return nullptr;
+  return loader->new_loader(form, settings);
 }
 
 }  // namespace slotmesh::node

@@ -20,9 +20,10 @@ namespace slotmesh::node {
 // not known. An empty collection is malformed, an empty stream is not.
 absl::StatusOr<Object*> LoadValue(RdbType form, RdbReader& reader, const TypeSettings& settings);
 
-// True if values of that form can be loaded in parts. Big values are written in such forms.
-bool LoadsInParts(RdbType form);
-// A loader for one value in parts, or null unless LoadsInParts(form). It borrows the settings.
+// True if a value of that kind and form can be loaded from the parts of ValueType::SerialisePart.
+// Big values are written in such forms.
+bool LoadsInParts(ValueKind kind, RdbType form);
+// A loader for one value in parts, or null if the form has none. It borrows the settings.
 std::unique_ptr<ValueLoader> NewValueLoader(RdbType form, const TypeSettings& settings);
 
 }  // namespace slotmesh::node

@@ -6,10 +6,14 @@
 #define SLOTMESH_NODE_TYPES_TYPE_SETTINGS_H_
 
 #include <cstdint>
+#include <vector>
 
 namespace slotmesh::node {
 
+class ExtensionType;
 class ModuleValues;
+
+using ExtensionTypes = std::vector<const ExtensionType*>;
 
 struct TypeSettings {
   uint64_t hash_max_listpack_entries = 512;
@@ -26,6 +30,8 @@ struct TypeSettings {
   bool sanitize = false;   // Payloads from outside are checked in depth (sanitize-dump-payload).
   uint64_t hash_seed = 0;  // Of the tables within values.
   ModuleValues* module_values = nullptr;  // Null: there are no modules.
+  // The extension types that can be loaded now. Null: there are none.
+  const ExtensionTypes* extension_types = nullptr;
 };
 
 }  // namespace slotmesh::node

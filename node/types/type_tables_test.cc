@@ -46,7 +46,7 @@ TEST(TypeTables, EveryByteWithoutAShapeIsRefusedAsUnknown) {
     SCOPED_TRACE(byte);
     RdbReader reader(std::string_view("body"));
     EXPECT_TRUE(absl::IsUnimplemented(LoadValue(type, reader, settings).status()));
-    EXPECT_FALSE(LoadsInParts(type));
+    EXPECT_FALSE(LoadsInParts(ValueKind::kExtension, type));
     EXPECT_EQ(RdbFormOf(type).label, "Value");
     EXPECT_EQ(RdbFormOf(type).dump_version, kRdbVersionWritten);
   }
@@ -56,7 +56,8 @@ TEST(TypeTables, ExactlyTheFormsThatLoadInPartsGetALoader) {
   const TypeSettings settings;
   for (int byte = 0; byte < kByteValues; ++byte) {
     const auto type = static_cast<RdbType>(byte);
-    EXPECT_EQ(NewValueLoader(type, settings) != nullptr, LoadsInParts(type)) << byte;
+    EXPECT_EQ(NewValueLoader(type, settings) != nullptr, LoadsInParts(ValueKind::kExtension, type))
+        << byte;
   }
 }
 

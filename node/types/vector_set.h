@@ -117,12 +117,6 @@ constexpr bool IsNegativeInReduction(uint32_t row, uint32_t column) {
   return __builtin_parity(row & column) != 0;
 }
 
-// Whether a body of the form kModule2 begins as one of a vector set does: in Redis these are a
-// module's values. Reads nothing.
-bool IsVectorSet(const RdbReader& body);
-// See LoadValue. REQUIRES: IsVectorSet().
-absl::StatusOr<Object*> LoadVectorSet(RdbReader& reader);
-
 }  // namespace slotmesh::node
 
 #endif  // SLOTMESH_NODE_TYPES_VECTOR_SET_H_

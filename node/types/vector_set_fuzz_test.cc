@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "node/codec/rdb_writer.h"
+#include "node/types/load_value.h"
 #include "node/types/vector_set.h"
 #include "slots/base/check.h"
 
@@ -17,8 +18,7 @@ namespace {
 
 std::unique_ptr<VectorSet> Load(std::string_view body) {
   RdbReader reader(body);
-  if (!IsVectorSet(reader)) return nullptr;
-  const absl::StatusOr<Object*> loaded = LoadVectorSet(reader);
+  const absl::StatusOr<Object*> loaded = LoadValue(RdbType::kModule2, reader, {});
   if (!loaded.ok()) return nullptr;
   return std::unique_ptr<VectorSet>(static_cast<VectorSet*>(*loaded));
 }

@@ -5,6 +5,7 @@
 #include <cstring>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -23,8 +24,7 @@ class VectorSetLoader {
 
   // Null with the reader failed.
   Object* Load() {
-    uint64_t id;
-    if (!reader_.Length(&id) || !ReadHead()) return nullptr;
+    if (!ReadHead()) return nullptr;
     for (uint64_t i = 0; i < elements_; ++i) {
       if (!ReadNode()) return nullptr;
     }
@@ -203,18 +203,27 @@ class VectorSetLoader {
   uint64_t bytes_ = 0;
 };
 
-bool IsVectorSet(const RdbReader& body) {
-  RdbReader ahead = body;
-  uint64_t id;
-  return ahead.Length(&id) &&
-         id >> kVectorSetVersionBits == kVectorSetTypeId >> kVectorSetVersionBits;
-}
+namespace {
 
-absl::StatusOr<Object*> LoadVectorSet(RdbReader& reader) {
-  VectorSetLoader loader(reader);
-  Object* const set = loader.Load();
-  if (set == nullptr) return reader.status();
-  return set;
-}
+class VectorSetInOnePart final : public ValueLoader {
+ public:
+  ~VectorSetInOnePart() override {
+    if (set_ != nullptr) set_->type->Free(set_);
+  }
+
+  bool Add(RdbReader& part) override {
+    if (set_ == nullptr) set_ = VectorSetLoader(part).Load();
+    return complete();
+  }
+  bool complete() const override { return set_ != nullptr; }
+  Object* Release() override { return std::exchange(set_, nullptr); }
+
+ private:
+  Object* set_ = nullptr;
+};
+
+}  // namespace
+
+std::unique_ptr<ValueLoader> NewVectorSetLoader() { return std::make_unique<VectorSetInOnePart>(); }
 
 }  // namespace slotmesh::node

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "node/codec/rdb_writer.h"
+#include "node/types/load_value.h"
 
 namespace slotmesh::node {
 namespace {
@@ -78,8 +79,7 @@ std::string SerialisedVectorSet(const VectorSet& set) {
 
 std::unique_ptr<VectorSet> LoadedVectorSet(std::string_view bytes) {
   RdbReader reader(bytes);
-  if (!IsVectorSet(reader)) return nullptr;
-  const absl::StatusOr<Object*> loaded = LoadVectorSet(reader);
+  const absl::StatusOr<Object*> loaded = LoadValue(RdbType::kModule2, reader, {});
   if (!loaded.ok()) return nullptr;
   return std::unique_ptr<VectorSet>(static_cast<VectorSet*>(*loaded));
 }

@@ -77,7 +77,7 @@ void WriteNode(const VectorSet& set, const VectorNode& node, ItemWriter& items) 
   items.Unsigned(FloatBits(vector.norm) | FloatBits(vector.scale) << 32);
 }
 
-class Type final : public ValueType {
+class Type final : public ModuleFormType {
  public:
   ValueKind kind() const override { return ValueKind::kVectorSet; }
   std::string_view name() const override { return "vectorset"; }
@@ -98,7 +98,7 @@ class Type final : public ValueType {
     place->done = moved->RelocateSome(&place->next, mover);
     return moved;
   }
-  RdbType RdbTypeOf(const Object&) const override { return RdbType::kModule2; }
+  std::unique_ptr<ValueLoader> NewLoader(int) const override { return NewVectorSetLoader(); }
   void Serialise(const Object& object, RdbWriter& writer) const override {
     SerialPlace place;
     (void)SerialisePart(object, &place, SIZE_MAX, writer);
@@ -138,6 +138,6 @@ const Type kType;
 
 }  // namespace
 
-const ValueType& VectorSetType() { return kType; }
+const ModuleFormType& VectorSetType() { return kType; }
 
 }  // namespace slotmesh::node

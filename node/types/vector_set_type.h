@@ -15,14 +15,15 @@
 #define SLOTMESH_NODE_TYPES_VECTOR_SET_TYPE_H_
 
 #include <cstdint>
+#include <memory>
 
+#include "node/types/module_form.h"
 #include "node/types/value_type.h"
 
 namespace slotmesh::node {
 
 // "vectorset" in version 0, coded as ids of modules' types are.
 inline constexpr uint64_t kVectorSetTypeId = 0xbde72da2bb1eb400;
-inline constexpr int kVectorSetVersionBits = 10;  // The id's lowest.
 
 // Parts that a set may have or not, as bits.
 inline constexpr uint64_t kHasReduction = 1;
@@ -31,7 +32,9 @@ inline constexpr uint64_t kHasAttributes = 2;
 inline constexpr uint64_t kNodeVersion = 1;
 inline constexpr int kNodeVersionShift = 24;
 
-const ValueType& VectorSetType();
+const ModuleFormType& VectorSetType();
+// See ModuleFormType::NewLoader. The loader needs the whole value in one part.
+std::unique_ptr<ValueLoader> NewVectorSetLoader();
 
 }  // namespace slotmesh::node
 

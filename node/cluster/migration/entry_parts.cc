@@ -76,7 +76,7 @@ bool EntryParts::Takes(const Entry& entry) const {
   if (entry.is_string()) {
     return !entry.is_integer() && entry.string_length() >= sizes_.big_string_bytes;
   }
-  return LoadsInParts(MovedFormOf(entry)) && WeightOf(entry) >= sizes_.big_weight;
+  return LoadsInParts(entry.kind(), MovedFormOf(entry)) && WeightOf(entry) >= sizes_.big_weight;
 }
 
 bool EntryParts::NextOfString(const Entry& entry) {

@@ -9,7 +9,6 @@
 #include "node/engine/server_observer.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/types/load_value.h"
-#include "node/types/module_values.h"
 #include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 #include "slots/key_spec.h"
@@ -179,8 +178,6 @@ absl::Status Staging::BeginValue(const EntryRecord& entry, RdbType form) {
                      ValueChecksum(form)};
   if (form == RdbType::kString) {
     value.string = std::make_unique<StringArrival>(entry.key, entry.expiry);
-  } else if (form == RdbType::kModule2 && engine_.type_settings.module_values != nullptr) {
-    value.loader = engine_.type_settings.module_values->NewLoader({entry.key, entry.database});
   } else {
     value.loader = NewValueLoader(form, engine_.type_settings);
   }
@@ -196,6 +193,7 @@ absl::Status Staging::AddPart(std::string_view elements) {
   OpenValue& value = open_.back();
   value.checksum.Add(elements);
   RdbReader reader(elements);
+  reader.set_place({value.key, value.database});
   if (!value.Add(reader)) return reader.status();
   if (reader.at_end()) return absl::OkStatus();
   return absl::DataLossError("bytes behind a value's end");

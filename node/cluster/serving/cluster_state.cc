@@ -33,15 +33,6 @@ bool MayPark(const SlotRequest& request, const Client& client) {
   return client.host() != nullptr && request.origin == RequestOrigin::kClient;
 }
 
-// False in a module's timer, and in whatever a primary's stream causes.
-bool RunsClientRequest(const Engine& engine) {
-  bool of_client = false;
-  for (const RunningCommand* one = &engine.running; one != nullptr; one = one->outer) {
-    if (one->context != nullptr) of_client = one->context->origin() == RequestOrigin::kClient;
-  }
-  return of_client;
-}
-
 // REQUIRES: the outcome is not kServe.
 RefusalCode CodeOf(slots::RouteOutcome outcome) {
   switch (outcome) {

@@ -101,7 +101,7 @@ inline EntryRef ReplaceObject(CommandContext& ctx, const HashedKey& key, Object*
 
 // RENAME, COPY or RESTORE has deleted a value of type `before` and put one of type `after` there.
 inline void NotifyOverwritten(CommandContext& ctx, const HashedKey& key, int database,
-                              ValueKind before, ValueKind after) {
+                              std::string_view before, std::string_view after) {
   Notifier& notifier = ctx.engine().notifier;
   notifier.Notify(kNotifyOverwritten, "overwritten", key.bytes, database);
   if (before == after) return;

@@ -6,7 +6,7 @@
 #include "node/commands/common/lookup.h"
 #include "node/data/hash.h"
 #include "node/resp/glob.h"
-#include "node/types/module_values.h"
+#include "node/types/module_form.h"
 #include "node/types/value_type.h"
 #include "slots/base/strings.h"
 
@@ -40,12 +40,12 @@ std::optional<uint64_t> SeedTag(CommandContext& ctx) {
   return HashBytes("cursor", ctx.keyspace().hash_seed()) & kSeedTagMask;
 }
 
-// True for the name of a built-in type. "module" is none, because each module type has its own
-// name.
-bool IsBuiltInTypeName(std::string_view word) {
-  return std::any_of(std::begin(kValueKinds), std::end(kValueKinds), [&](const ValueKindRow& kind) {
-    return kind.id != ValueKind::kModule && EqualsIgnoreCase(word, kind.name);
-  });
+// "module" and "extension" name no type, because each type of these kinds has its own name.
+bool IsTypeName(std::string_view word, const TypeSettings& settings) {
+  const auto has_name = [&](const ValueKindRow& kind) {
+    return kind.module_key_type != ModuleKeyType::kModule && EqualsIgnoreCase(word, kind.name);
+  };
+  return std::ranges::any_of(kValueKinds, has_name) || IsModuleFormName(word, settings);
 }
 
 // SLOT n of CLUSTERSCAN.
@@ -106,8 +106,7 @@ bool ParseScanOptions(CommandContext& ctx, Args options, ScanTarget target, Scan
       request->pattern = options[i];
       if (options[i] == "*") request->pattern.reset();
     } else if (EqualsIgnoreCase(word, "TYPE") && has_keys) {
-      const ModuleValues* modules = ctx.engine().type_settings.module_values;
-      if (!IsBuiltInTypeName(options[i]) && (modules == nullptr || !modules->HasType(options[i]))) {
+      if (!IsTypeName(options[i], ctx.engine().type_settings)) {
         return Refuse(ctx, StrCat("ERR unknown type name '", options[i], "'"));
       }
       request->type = options[i];

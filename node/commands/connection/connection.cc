@@ -170,7 +170,7 @@ void Hello(CommandContext& ctx, Args args) {
   reply.Bulk("role");
   reply.Bulk(ctx.engine().replication.is_replica && !client.single_port ? "replica" : "master");
   reply.Bulk("modules");
-  reply.EmptyArray();
+  ctx.family<ConnectionFamily>().list_modules(reply);
   if (zone.empty()) return;
   reply.Bulk("availability_zone");
   reply.Bulk(zone);

@@ -122,6 +122,13 @@ Entry* LoadPayload(CommandContext& ctx, std::string_view key, std::string_view p
   return nullptr;
 }
 
+// False, with the error replied, if another member could not load the value.
+bool AdmitType(CommandContext& ctx, const Entry& entry) {
+  if (entry.kind() != ValueKind::kExtension || !RunsClientRequest(ctx.engine())) return true;
+  const Verdict refusal = ctx.engine().role->AdmitExtensionWrite();
+  return !refusal.has_value() || Refuse(ctx, refusal->text);
+}
+
 void SetAccessClock(CommandContext& ctx, const RestoreRequest& request, EntryRef& ref) {
   const bool lfu = ctx.db().access_policy() == AccessPolicy::kLfu;
   if (lfu && request.frequency) {
@@ -162,8 +169,8 @@ void Restore(CommandContext& ctx, Args args) {
   RestoreRequest request;
   if (!ParseRestoreOptions(ctx, args, &request)) return;
   const HashedKey key = ctx.Key(1);
-  std::optional<ValueKind> replaced;
-  if (const EntryRef there = ctx.db().FindWrite(key, ctx.now_ms())) replaced = there->kind();
+  std::optional<std::string_view> replaced;
+  if (const EntryRef there = ctx.db().FindWrite(key, ctx.now_ms())) replaced = there->type_name();
   if (replaced && !request.replace) return ctx.reply().Error(errors::kBusyKey);
   if (!ParseTtl(ctx, args[2], &request)) return;
   UnixMillis expiry = kNoExpiry;
@@ -174,6 +181,7 @@ void Restore(CommandContext& ctx, Args args) {
   std::string converted;
   Entry* entry = LoadPayload(ctx, key.bytes, args[3], expiry, &converted);
   if (entry == nullptr) return;
+  if (!AdmitType(ctx, *entry)) return Entry::Free(entry);
   const bool lazy = ctx.engine().config.lazyfree_lazy_server_del;
   if (replaced) ctx.db().Delete(key, ctx.now_ms());
   if (expiry != kNoExpiry && IsPast(ctx, expiry)) {
@@ -187,10 +195,11 @@ void Restore(CommandContext& ctx, Args args) {
   }
   EntryRef ref = ctx.db().Insert(key, entry, ctx.now_ms());
   SetAccessClock(ctx, request, ref);
-  const ValueKind kind = ref->kind();  // A module may change the key when it is notified.
+  const std::string_view type =
+      ref->type_name();  // A module may change the key when it is notified.
   ctx.MarkChanged();
   ctx.Notify(kNotifyGeneric, "restore", key.bytes);
-  if (replaced) NotifyOverwritten(ctx, key, ctx.client().database, *replaced, kind);
+  if (replaced) NotifyOverwritten(ctx, key, ctx.client().database, *replaced, type);
   JournalRestore(ctx, args, expiry, converted);
   ctx.reply().Ok();
 }

@@ -28,19 +28,19 @@ void RenameKey(CommandContext& ctx, Args args, bool only_if_new) {
   const HashedKey from = ctx.Hash(args[1]);
   const HashedKey to = ctx.Hash(args[2]);
   if (!db.FindWrite(from, ctx.now_ms())) return ctx.reply().Error(errors::kNoSuchKey);
-  std::optional<ValueKind> replaced;
-  if (const EntryRef there = db.FindWrite(to, ctx.now_ms())) replaced = there->kind();
+  std::optional<std::string_view> replaced;
+  if (const EntryRef there = db.FindWrite(to, ctx.now_ms())) replaced = there->type_name();
   if (only_if_new && replaced) return ctx.reply().Integer(0);
   if (from.bytes != to.bytes) {
     if (replaced) db.Delete(to, ctx.now_ms());
     EntryRef ref = db.FindWrite(from, ctx.now_ms());
-    const ValueKind kind = ref->kind();
+    const std::string_view type = ref->type_name();
     Entry* const entry = ExtractFor({to.bytes, db.index()}, db, ref, from);
     db.Insert(to, Entry::MoveToKey(entry, to.bytes), ctx.now_ms());
     ctx.MarkChanged();
     ctx.Notify(kNotifyGeneric, "rename_from", from.bytes);
     ctx.Notify(kNotifyGeneric, "rename_to", to.bytes);
-    if (replaced) NotifyOverwritten(ctx, to, db.index(), *replaced, kind);
+    if (replaced) NotifyOverwritten(ctx, to, db.index(), *replaced, type);
   }
   if (only_if_new) return ctx.reply().Integer(1);
   ctx.reply().Ok();
@@ -125,14 +125,14 @@ void Copy(CommandContext& ctx, Args args) {
   Database& target = ctx.keyspace().database(request.database);
   if (!HasRoomOrReply(ctx, target)) return;
   if (FindForReading(ctx, from, ClientLookup(ctx)) == nullptr) return ctx.reply().Integer(0);
-  std::optional<ValueKind> replaced;
-  if (const EntryRef there = target.FindWrite(to, ctx.now_ms())) replaced = there->kind();
+  std::optional<std::string_view> replaced;
+  if (const EntryRef there = target.FindWrite(to, ctx.now_ms())) replaced = there->type_name();
   if (replaced && !request.replace) return ctx.reply().Integer(0);
   const Entry* source = ctx.db().FindRead(from, ctx.now_ms(), {.touch = false, .count = false});
   if (source == nullptr) return ctx.reply().Integer(0);
   Entry* copy = Entry::CopyToKey(*source, to.bytes, ctx.client().database, request.database);
   if (copy == nullptr) return ReplyNotCopied(ctx, *source);
-  const ValueKind kind = source->kind();
+  const std::string_view type = source->type_name();
   if (replaced) target.Delete(to, ctx.now_ms());
   const EntryRef placed = target.Insert(to, copy, ctx.now_ms());
   ctx.MarkChanged();
@@ -143,7 +143,7 @@ void Copy(CommandContext& ctx, Args args) {
     ctx.Effect({"COPY", from.bytes, to.bytes, "REPLACE"});
   }
   ctx.engine().notifier.Notify(kNotifyGeneric, "copy_to", to.bytes, request.database);
-  if (replaced) NotifyOverwritten(ctx, to, request.database, *replaced, kind);
+  if (replaced) NotifyOverwritten(ctx, to, request.database, *replaced, type);
   ctx.reply().Integer(1);
 }
 

@@ -9,7 +9,8 @@
 namespace slotmesh::node {
 
 TestEngine::TestEngine(const Options& options)
-    : keyspace_({.databases = options.databases,
+    : extension_types_(options.extension_types),
+      keyspace_({.databases = options.databases,
                  .cluster = options.cluster,
                  .hash_seed = options.hash_seed}),
       engine_{.registry = registry_,
@@ -40,6 +41,7 @@ TestEngine::TestEngine(const Options& options)
   CHECK(settings_.LoadText(options.config, "test").ok());
   FollowLogSettings(settings_, engine_);
   FollowKeyspaceSettings(settings_, engine_);
+  engine_.type_settings.extension_types = &extension_types_;
   FollowTypeSettings(settings_, engine_);
   access_.FollowSettings(settings_);
   access_.set_secret_bytes([this](absl::Span<unsigned char> bytes) {

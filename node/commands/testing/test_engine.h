@@ -73,6 +73,7 @@ class TestEngine : private NotifyListener {
  public:
   struct Options {
     std::vector<TestFamily> families;
+    ExtensionTypes extension_types;
     bool cluster = false;
     int databases = 16;
     uint64_t hash_seed = 1;
@@ -119,6 +120,7 @@ class TestEngine : private NotifyListener {
   Tasks posted_by_others_ ABSL_GUARDED_BY(mutex_);
   const std::thread::id thread_ = std::this_thread::get_id();
   std::multimap<int64_t, std::function<void()>> delayed_;  // By wall time in microseconds.
+  const ExtensionTypes extension_types_;
   FakeClock clock_;
   std::mt19937_64 random_{1};
   ConfigStore settings_;

@@ -1,0 +1,29 @@
+// Built-in types, commands and settings that stand in for one module of Redis.
+//
+// A real module that registers any of their names replaces the whole family. A plain value that
+// borrows static data.
+#ifndef SLOTMESH_NODE_ENGINE_EXTENSION_FAMILY_H_
+#define SLOTMESH_NODE_ENGINE_EXTENSION_FAMILY_H_
+
+#include <string_view>
+#include <vector>
+
+#include "absl/types/span.h"
+#include "node/config/config.h"
+#include "node/registry/command_spec.h"
+#include "node/types/type_settings.h"
+
+namespace slotmesh::node {
+
+struct ExtensionFamily {
+  std::string_view module;  // The name in MODULE LIST.
+  bool Config::*enabled = nullptr;
+  ExtensionTypes types;
+  std::vector<absl::Span<const CommandSpec>> commands;  // Their handlers have no family state.
+  Acl categories = Acl::kNone;
+  std::vector<std::string_view> directives;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_ENGINE_EXTENSION_FAMILY_H_
