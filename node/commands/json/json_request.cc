@@ -22,9 +22,7 @@ bool AsDocument(CommandContext& ctx, const Entry* entry, T** document) {
 
 }  // namespace
 
-bool RefuseArity(CommandContext& ctx) {
-  return Refuse(ctx, errors::WrongArity(ctx.command().full_name()));
-}
+bool RefuseArity(CommandContext& ctx) { return Refuse(ctx, WrongArity(ctx.command().full_name())); }
 
 bool ParseValue(CommandContext& ctx, std::string_view text, Value* value) {
   absl::StatusOr<Value> parsed = ParseText(text);

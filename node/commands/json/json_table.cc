@@ -17,9 +17,10 @@ struct KeyUse {
 constexpr KeyFlag kReadKey = KeyFlag::kRo | KeyFlag::kAccess;
 constexpr KeyFlag kWriteKey = KeyFlag::kRw | KeyFlag::kUpdate;
 constexpr KeyUse kReads = {Flag::kReadOnly, KeySpec::At(1, kReadKey)};
-constexpr KeyUse kReadsMany = {kReads.flags, KeySpec::Range(1, -2, 1, kReadKey)};
+constexpr KeyUse kReadsMany = {kReads.flags, KeySpec::Range({.first = 1, .last = -2}, kReadKey)};
 constexpr KeyUse kGrows = {Flag::kWrite | Flag::kDenyOom, KeySpec::At(1, kWriteKey)};
-constexpr KeyUse kGrowsMany = {kGrows.flags, KeySpec::Range(1, -1, 3, kWriteKey)};
+constexpr KeyUse kGrowsMany = {kGrows.flags,
+                               KeySpec::Range({.first = 1, .last = -1, .step = 3}, kWriteKey)};
 constexpr KeyUse kEdits = {Flag::kWrite, KeySpec::At(1, kWriteKey | KeyFlag::kAccess)};
 constexpr KeyUse kDeletes = {Flag::kWrite, KeySpec::At(1, KeyFlag::kRw | KeyFlag::kDelete)};
 
@@ -27,6 +28,7 @@ constexpr KeyUse kDeletes = {Flag::kWrite, KeySpec::At(1, KeyFlag::kRw | KeyFlag
 constexpr CommandSpec Row(CommandSpec row) {
   row.acl = Acl::kJson;
   row.group = "json";
+  row.module = "ReJSON";
   if (row.since.empty()) row.since = "1.0.0";
   return row;
 }
