@@ -54,7 +54,7 @@ bool ArrivingValue::AddItem(node::RdbReader& part) {
 bool ArrivingValue::AddString(node::RdbReader& part) {
   node::RdbReader ahead = part;
   uint64_t size;
-  if (!ahead.Length(&size) || size < node::RdbWriter::kDrainBytes) {
+  if (!ahead.Length(&size) || (size < node::RdbWriter::kDrainBytes && size <= ahead.remaining())) {
     std::string_view text;
     std::string scratch;
     if (!part.String(&text, &scratch)) return false;

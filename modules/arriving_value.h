@@ -1,6 +1,6 @@
 // Collects a module's value that a slot move sends in parts, for one rdb_load call at the end.
 //
-// Parts hold whole items, except that a long string spans several parts. Such a string is copied
+// Parts hold whole items, except that a string may span several parts. Such a string is copied
 // straight into the buffer that RM_LoadStringBuffer hands to the module, so that the call copies
 // nothing. Engine thread only.
 #ifndef SLOTMESH_MODULES_ARRIVING_VALUE_H_

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_split.h"
+#include "modules/built_in_families.h"
 #include "modules/context.h"
 #include "modules/modules.h"
 #include "node/resp/errors.h"
@@ -208,6 +209,7 @@ RedisModuleCommand* AddCommand(Modules& modules, Module& module, RedisModuleComm
   command->row.group = "module";
   command->row.module = command->Keep(module.name);
   SetKeys(*command, keys);
+  if (container == nullptr) modules.part<BuiltInFamilies>().ClaimCommand(module, name);
   node::Registry& registry = modules.engine().registry;
   const absl::StatusOr<const node::Command*> added =
       container == nullptr

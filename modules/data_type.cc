@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "modules/arriving_value.h"
+#include "modules/built_in_families.h"
 #include "modules/callback_watch.h"
 #include "modules/io.h"
 #include "modules/key_metadata.h"
@@ -178,6 +179,7 @@ RedisModuleType* TypeTable::Add(Module& module, std::string_view name, int encod
                                 const RedisModuleTypeMethods* methods) {
   const uint64_t id = TypeId::Of(name, encoding_version);
   if (id == 0 || !module.loading || methods->version == 0 || Find(id) != nullptr) return nullptr;
+  modules_.part<BuiltInFamilies>().ClaimType(module, name);
   RedisModuleTypeMethods known = {};
   std::memcpy(&known, methods, SizeOfMethods(methods->version));
   auto* const type = new RedisModuleType(module, name, id, known);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "modules/built_in_families.h"
 #include "modules/modules.h"
 #include "node/commands/common/help.h"
 #include "node/commands/common/local_client.h"
@@ -66,22 +67,22 @@ void Unload(CommandContext& ctx, Args args) {
   Answer(ctx, ctx.family<Modules>().Unload(args[2]));
 }
 
+void ListOne(node::Reply& reply, std::string_view name, int version, const Module* details) {
+  reply.Map(4);
+  reply.Bulk("name");
+  reply.Bulk(name);
+  reply.Bulk("ver");
+  reply.Integer(version);
+  reply.Bulk("path");
+  reply.Bulk(details == nullptr ? "" : details->path);
+  reply.Bulk("args");
+  if (details == nullptr) return reply.EmptyArray();
+  reply.Array(details->args.size());
+  for (const std::string& arg : details->args) reply.Bulk(arg);
+}
+
 void List(CommandContext& ctx, Args args) {
-  const auto& loaded = ctx.family<Modules>().loaded();
-  node::Reply& reply = ctx.reply();
-  reply.Array(loaded.size());
-  for (const auto& module : loaded) {
-    reply.Map(4);
-    reply.Bulk("name");
-    reply.Bulk(module->name);
-    reply.Bulk("ver");
-    reply.Integer(module->version);
-    reply.Bulk("path");
-    reply.Bulk(module->path);
-    reply.Bulk("args");
-    reply.Array(module->args.size());
-    for (const std::string& arg : module->args) reply.Bulk(arg);
-  }
+  ctx.family<Modules>().List(ctx.reply(), /*details=*/true);
 }
 
 void Help(CommandContext& ctx, Args args) {
@@ -179,6 +180,15 @@ constexpr CommandSpec kRows[] = {
 static_assert(AllValid(kRows));
 
 }  // namespace
+
+void Modules::List(node::Reply& reply, bool details) const {
+  const std::vector<std::string_view> built_in = part<BuiltInFamilies>().OfferedNames();
+  reply.Array(loaded_.size() + built_in.size());
+  for (const auto& module : loaded_)
+    ListOne(reply, module->name, module->version, details ? module.get() : nullptr);
+  for (const std::string_view name : built_in)
+    ListOne(reply, name, BuiltInFamilies::kVersion, nullptr);
+}
 
 absl::Span<const CommandSpec> ModuleCommands() { return kRows; }
 

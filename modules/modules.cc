@@ -10,6 +10,7 @@
 #include <set>
 
 #include "absl/strings/str_join.h"
+#include "modules/built_in_families.h"
 #include "modules/callback_watch.h"
 #include "modules/command.h"
 #include "modules/context.h"
@@ -66,6 +67,7 @@ Modules::Modules(Host host, const Api& api)
       keys_(std::make_unique<KeyPool>()),
       callback_watch_(std::make_unique<CallbackWatch>(host_.log)) {
   types_ = &AddPart(std::make_unique<TypeTable>(*this));
+  AddPart(std::make_unique<BuiltInFamilies>(host_));
   AddPart(std::make_unique<MetadataClasses>());
   defragmenter_ = &AddPart(std::make_unique<Defragmenter>());
   shared_functions_ = &AddPart(std::make_unique<SharedFunctions>());
@@ -187,6 +189,10 @@ std::vector<std::string> Modules::DescribeModules() const {
                            ",using=", list(shared_functions_->UsedBy(*module)), ",options=[",
                            absl::StrJoin(options, "|"), "]"));
   }
+  for (const std::string_view name : part<BuiltInFamilies>().OfferedNames()) {
+    lines.push_back(StrCat("name=", name, ",ver=", BuiltInFamilies::kVersion,
+                           ",api=1,filters=0,usedby=[],using=[],options=[]"));
+  }
   return lines;
 }
 
@@ -245,6 +251,8 @@ absl::Status Modules::Load(LoadRequest request) {
   absl::Status status = Open(module);
   if (status.ok()) status = CallOnLoad(module, request);
   const bool began = status.ok();
+  const absl::Status refusal = part<BuiltInFamilies>().refusal();
+  if (!refusal.ok()) status = refusal;
   for (size_t i = 0; status.ok() && i < parts_.size(); ++i) {
     status = parts_[i]->AfterLoad(module, request);
   }
@@ -259,7 +267,9 @@ absl::Status Modules::Load(LoadRequest request) {
     // Those of a module that was loaded stay: rules may name them.
     engine().registry.categories().RemoveLast(module.categories);
     gone_.push_back(std::move(made));
-    return absl::AbortedError("Error loading the extension. Please check the server logs.");
+    return absl::AbortedError(
+        StrCat("Error loading the extension. ",
+               refusal.ok() ? "Please check the server logs." : ToStd(refusal.message())));
   }
   host_.log.Notice(StrCat("Module '", module.name, "' loaded from ", module.path));
   loaded_.push_back(std::move(made));

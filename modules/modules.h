@@ -144,6 +144,8 @@ class Modules : public node::ModulesReport {
   // Those of the configuration file are being loaded.
   bool starting() const { return starting_; }
 
+  // The reply of MODULE LIST. Paths and arguments may be secret, and are empty without `details`.
+  void List(node::Reply& reply, bool details) const;  // module_commands.cc
   std::vector<std::string> DescribeModules() const override;
   // Whether each has said that it takes what it keeps besides keys while it has that still.
   bool AllHandleAsyncLoad() const;

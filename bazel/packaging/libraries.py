@@ -20,7 +20,7 @@ CXX_RUNTIME = ("libstdc++.so.6", "libgcc_s.so.1")
 COMMON_LICENSES = Path("/usr/share/common-licenses")
 # One header of each library whose code is inside the programs, and in no shared library.
 _HEADERS = ("boost/asio.hpp", "CLI/CLI.hpp", "hwy/highway.h", "jemalloc/jemalloc.h",
-            "nlohmann/json.hpp")
+            "nlohmann/json.hpp", "rapidjson/reader.h")
 _EMBEDDED = Path("/usr/share/javascript/chart.js/chart.min.js")  # A part of the console.
 # This build of the C++ runtime needs only glibc 2.17. It is newer than Debian 13's, so it also
 # serves modules that were compiled there.

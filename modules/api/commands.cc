@@ -9,6 +9,7 @@
 #include "absl/strings/str_split.h"
 #include "modules/api/groups.h"
 #include "modules/api/text.h"
+#include "modules/built_in_families.h"
 #include "modules/command.h"
 #include "modules/command_info.h"
 #include "modules/context.h"
@@ -79,6 +80,7 @@ int AddACLCategory(RedisModuleCtx* ctx, const char* name) noexcept {
     errno = EINVAL;
     return REDISMODULE_ERR;
   }
+  if (ctx->modules.part<BuiltInFamilies>().ClaimCategory(*ctx->module, name)) return REDISMODULE_OK;
   const absl::Status added = ctx->engine().registry.categories().Add(name);
   if (!added.ok()) {
     errno = absl::IsInvalidArgument(added) ? EINVAL : absl::IsAlreadyExists(added) ? EBUSY : ENOMEM;

@@ -40,6 +40,7 @@ std::optional<RedisModuleConfigType> ConfigTypeOf(const char* name) {
 // Null unless the setting is a directive with such a field.
 template <typename Field>
 const Field* FieldOf(const char* name) {
+  if (FindModuleConfig(TheModules(), name) != nullptr) return nullptr;
   const node::Directive* directive = node::FindDirective(name);
   return directive == nullptr ? nullptr : std::get_if<Field>(&directive->field);
 }

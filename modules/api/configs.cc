@@ -10,6 +10,7 @@
 
 #include "absl/strings/ascii.h"
 #include "modules/api/groups.h"
+#include "modules/built_in_families.h"
 #include "modules/context.h"
 #include "modules/module_config.h"
 #include "modules/modules.h"
@@ -46,6 +47,15 @@ bool SetNames(std::string_view name, ModuleConfig* config) {
   if (bar == std::string_view::npos) return IsConfigName(name, 1);
   config->alias = name.substr(bar + 1);
   return IsConfigName(config->name, 1) && IsConfigName(config->alias, 1);
+}
+
+// A built-in family's directive has taken the lines that were meant for the module's setting.
+// Absent if there is no such directive, or if it has its default.
+std::optional<std::string> ValueOfReplacedDirective(const node::Config& config,
+                                                    std::string_view name) {
+  const node::Directive* directive = node::FindDirective(name);
+  if (directive == nullptr || directive->Get(config) == directive->Get({})) return std::nullopt;
+  return directive->Get(config);
 }
 
 class ConfigPart : public ModulePart, public node::ConfigExtension {
@@ -110,7 +120,9 @@ int ConfigPart::Register(RedisModuleCtx* ctx, const char* name, unsigned int fla
   std::vector<std::string> names = {config.full_name};
   if (!config.alias.empty()) names.push_back(config.alias);
   for (const std::string& one : names) {
-    if (Has(one) || node::FindDirective(one) != nullptr || config.alias == config.full_name) {
+    const bool is_servers = node::FindDirective(one) != nullptr &&
+                            !modules_.part<BuiltInFamilies>().ClaimDirective(*ctx->module, one);
+    if (Has(one) || is_servers || config.alias == config.full_name) {
       ctx->LogWarning(StrCat("Configuration by the name: ", name, " already registered"));
       return EALREADY;
     }
@@ -135,7 +147,7 @@ std::optional<std::string> ConfigPart::TakeGiven(const ModuleConfig& config) {
     });
     return last.second;
   }
-  return std::nullopt;
+  return ValueOfReplacedDirective(modules_.engine().config, config.full_name);
 }
 
 bool ConfigPart::LoadDefaults(Module& module) {

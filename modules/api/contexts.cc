@@ -8,6 +8,7 @@
 #include "modules/api/groups.h"
 #include "modules/api/moved_keys.h"
 #include "modules/api/text.h"
+#include "modules/built_in_families.h"
 #include "modules/context.h"
 #include "modules/modules.h"
 #include "modules/process.h"
@@ -39,6 +40,7 @@ void SetModuleAttribs(RedisModuleCtx* ctx, const char* name, int version,
                       int api_version) noexcept {
   Module& module = *ctx->module;
   if (!module.name.empty() || IsModuleNameBusy(name) != 0) return;
+  ctx->modules.part<BuiltInFamilies>().ClaimModuleName(module, name);
   module.name = name;
   module.version = version;
   module.api_version = api_version;

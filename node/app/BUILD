@@ -35,6 +35,7 @@ cc_folder(
         "//node/data",
         "//node/dispatch",
         "//node/engine",
+        "//node/extensions",
         "//node/keyspace",
         "//node/load",
         "//node/member",

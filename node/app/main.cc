@@ -20,6 +20,7 @@
 #include "node/cluster/driver/node_directory.h"
 #include "node/cluster/shared/config_follower.h"
 #include "node/config/config_store.h"
+#include "node/extensions/families.h"
 #include "node/persist/check_tools.h"
 #include "node/process/crash_report.h"
 #include "node/process/file_log.h"
@@ -112,7 +113,8 @@ std::optional<int> RunWithoutNode(const std::string& called_as,
                                   const std::vector<std::string>& args) {
   if (const CheckTool tool = CheckToolNamed(called_as); tool != CheckTool::kNone) {
     return RunCheckTool(tool, called_as, args,
-                        {.now = SystemClock().WallMicros() / 1000,
+                        {.types = {.extension_types = &AllExtensionTypes()},
+                         .now = SystemClock().WallMicros() / 1000,
                          .print = [](const std::string& text) { std::fputs(text.c_str(), stdout); },
                          .read_line =
                              [] {

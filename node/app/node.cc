@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "admin/monitoring/health_text.h"
+#include "modules/built_in_families.h"
 #include "modules/key.h"
 #include "node/app/certificate_login.h"
 #include "node/app/config_check.h"
@@ -26,6 +27,7 @@
 #include "node/dispatch/every_node.h"
 #include "node/engine/ignored_password.h"
 #include "node/engine/server_observer.h"
+#include "node/extensions/families.h"
 #include "node/load/load_commands.h"
 #include "node/member/bus_access.h"
 #include "node/member/cluster_settings.h"
@@ -54,6 +56,9 @@ absl::Status Node::Parts::AddFamilies() {
   for (const absl::Span<const CommandSpec> rows : DataCommandFamilies()) {
     const absl::Status status = registry.AddFamily(rows, nullptr);
     if (!status.ok()) return status;
+  }
+  for (ExtensionFamily& family : ExtensionFamilies()) {
+    RETURN_IF_ERROR(modules.part<modules::BuiltInFamilies>().Add(std::move(family)));
   }
   const std::pair<absl::Span<const CommandSpec>, void*> families[] = {
       {GenericCommands(), &generic_family},

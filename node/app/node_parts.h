@@ -170,7 +170,8 @@ struct Node::Parts {
   MigrateFamily migrate_family{&migrator};
   SortFamily sort_family{env.settings};
   TransactionFamily transaction_family{dispatcher};
-  ConnectionFamily connection_family{dispatcher};
+  ConnectionFamily connection_family{
+      dispatcher, [this](Reply& reply) { modules.List(reply, /*details=*/false); }};
   AclFamily acl_family{log};
   ClientFamily client_family{clients};
   PubSubFamily pubsub_family;

@@ -11,6 +11,7 @@
 #include "node/engine/command_context.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "node/types/module_form.h"
 #include "node/types/module_values.h"
 
 namespace slotmesh::node {
@@ -79,8 +80,7 @@ void BackupSelect(CommandContext& ctx, Args args) {
 }
 
 void BackupHasType(CommandContext& ctx, Args args) {
-  const ModuleValues* const modules = ctx.engine().type_settings.module_values;
-  ctx.reply().Integer(modules != nullptr && modules->HasType(args[2]) ? 1 : 0);
+  ctx.reply().Integer(IsModuleFormName(args[2], ctx.engine().type_settings) ? 1 : 0);
 }
 
 void BackupModuleData(CommandContext& ctx, Args args) {
@@ -206,7 +206,7 @@ constexpr CommandSpec kBackupSubcommands[] = {
      .flags = kBackupFlags,
      .group = "server",
      .since = "8.8.0",
-     .summary = "Tells whether a loaded module has this data type.",
+     .summary = "Tells whether the node can load this module type.",
      .complexity = "O(1)",
      .arguments = "name:string"},
     {.name = "moduledata",

@@ -44,6 +44,31 @@ backup-target:
   meaning: Turns on the continuous backup to this repository.
 backup-upload-interval:
   meaning: Milliseconds between two uploads of a shard's writes.
+bf-error-rate:
+  values: a number between 0 and 1; at most 0.25 takes effect
+  meaning: The rate of false positives of a Bloom filter that is created without one.
+bf-expansion-factor:
+  meaning: The default growth of a full Bloom filter. With 0, the filter does not grow.
+bf-format:
+  meaning: The stored format of new Bloom filters, which is RedisBloom's or valkey-bloom's.
+bf-initial-size:
+  meaning: The default capacity of a Bloom filter.
+builtin-json:
+  meaning: With `no`, the node has no JSON type and no `JSON.` commands, unless a module brings them.
+builtin-sketches:
+  meaning: >-
+    With `no`, the node lacks the types and commands of `BF.`, `CF.`, `CMS.`, `TOPK.` and
+    `TDIGEST.`, unless a module brings them.
+cf-bucket-size:
+  meaning: The default number of items in a bucket of a cuckoo filter.
+cf-expansion-factor:
+  meaning: The default growth of a full cuckoo filter. With 0, the filter does not grow.
+cf-initial-size:
+  meaning: The default capacity of a cuckoo filter.
+cf-max-expansions:
+  meaning: The most layers to which a cuckoo filter grows.
+cf-max-iterations:
+  meaning: The default number of items that an insert moves before a cuckoo filter counts as full.
 cluster-auto-rebalance:
   meaning: >-
     With `memory` or `cpu`, the cluster [evens out that load](../operating/load.md#automatic-rebalancing)

@@ -27,6 +27,8 @@ constexpr std::string_view kComparedDirectives[] = {
     "cluster-node-timeout",
     "cluster-require-full-coverage",
     "notify-keyspace-events",
+    "builtin-json",
+    "builtin-sketches",
 };
 
 // Never 0. The same rules may have been given in another order, so the words are sorted.

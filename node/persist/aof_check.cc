@@ -169,7 +169,8 @@ AofChecker::Result AofChecker::CheckFile(const std::string& path, const std::str
   if (bytes.empty()) return Result::kEmpty;
   size_t begin = 0;
   if (StartsRdb(bytes)) {
-    const RdbChecked rdb = CheckRdb(bytes, name, options_.now, /*may_go_on=*/true, options_.print);
+    const RdbChecked rdb =
+        CheckRdb(bytes, name, options_.types, options_.now, /*may_go_on=*/true, options_.print);
     if (!rdb.well) {
       Print("RDB preamble of AOF file is not sane, aborting.\n");
       return Result::kBad;

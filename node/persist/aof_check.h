@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 
+#include "node/types/type_settings.h"
 #include "node/types/unix_millis.h"
 
 namespace slotmesh::node {
@@ -18,6 +19,7 @@ struct AofCheckOptions {
   bool fix = false;
   // Seconds; what is noted to be later is cut off (aof-timestamp-enabled).
   std::optional<int64_t> truncate_to;
+  TypeSettings types;
   UnixMillis now = 0;
   // Gets lines, with their ends.
   std::function<void(const std::string&)> print;

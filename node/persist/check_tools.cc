@@ -14,7 +14,9 @@ namespace {
 int CheckRdbFile(const std::string& path, const CheckToolEnvironment& env) {
   const absl::StatusOr<MappedFile> file = MappedFile::Open(path);
   if (file.ok()) {
-    return CheckRdb(file->bytes(), path, env.now, /*may_go_on=*/false, env.print).well ? 0 : 1;
+    return CheckRdb(file->bytes(), path, env.types, env.now, /*may_go_on=*/false, env.print).well
+               ? 0
+               : 1;
   }
   env.print(StrCat("[offset 0] Checking RDB file ", path, "\n"));
   env.print(StrCat(ToStd(file.status().message()), "\n"));
@@ -56,11 +58,13 @@ int RunCheckTool(CheckTool tool, std::string_view program, const std::vector<std
     environment.print(StrCat("Usage: ", program, " <rdb-file-name>\n"));
     return 1;
   }
-  AofCheckOptions options{
-      .now = environment.now, .print = environment.print, .confirm = [&environment] {
-        const std::string line = environment.read_line();
-        return line.starts_with('y') || line.starts_with('Y');
-      }};
+  AofCheckOptions options{.types = environment.types,
+                          .now = environment.now,
+                          .print = environment.print,
+                          .confirm = [&environment] {
+                            const std::string line = environment.read_line();
+                            return line.starts_with('y') || line.starts_with('Y');
+                          }};
   const std::optional<std::string> path = ParseAofWords(words, &options);
   if (path) return CheckAof(*path, options) ? 0 : 1;
   environment.print(

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "node/types/type_settings.h"
 #include "node/types/unix_millis.h"
 
 namespace slotmesh::node {
@@ -18,6 +19,7 @@ enum class CheckTool { kNone, kRdb, kAof };
 CheckTool CheckToolNamed(std::string_view program);
 
 struct CheckToolEnvironment {
+  TypeSettings types;
   UnixMillis now = 0;
   std::function<void(const std::string&)> print;
   std::function<std::string()> read_line;

@@ -32,9 +32,9 @@ std::string_view NameOf(RdbFileReader::Doing doing) {
 
 class RdbChecker : private RdbFileReader::Handler {
  public:
-  RdbChecker(std::string_view bytes, UnixMillis now,
+  RdbChecker(std::string_view bytes, const TypeSettings& types, UnixMillis now,
              const std::function<void(const std::string&)>& print)
-      : now_(now), print_(print), reader_(bytes, {settings_}, *this) {}
+      : now_(now), print_(print), reader_(bytes, {types}, *this) {}
 
   bool Run(size_t size, bool may_go_on);
   size_t position() const { return reader_.position(); }
@@ -67,7 +67,6 @@ class RdbChecker : private RdbFileReader::Handler {
 
   const UnixMillis now_;
   const std::function<void(const std::string&)>& print_;
-  const TypeSettings settings_;
   RdbFileReader reader_;
   uint64_t keys_ = 0;
   uint64_t expiring_ = 0;
@@ -117,10 +116,11 @@ bool RdbChecker::Run(size_t size, bool may_go_on) {
 
 }  // namespace
 
-RdbChecked CheckRdb(std::string_view bytes, const std::string& name, UnixMillis now, bool may_go_on,
+RdbChecked CheckRdb(std::string_view bytes, const std::string& name, const TypeSettings& types,
+                    UnixMillis now, bool may_go_on,
                     const std::function<void(const std::string&)>& print) {
   print(StrCat("[offset 0] Checking RDB file ", name, "\n"));
-  RdbChecker checker(bytes, now, print);
+  RdbChecker checker(bytes, types, now, print);
   const bool well = checker.Run(bytes.size(), may_go_on);
   return {well, checker.position()};
 }

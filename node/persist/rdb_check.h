@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "node/types/type_settings.h"
 #include "node/types/unix_millis.h"
 
 namespace slotmesh::node {
@@ -20,7 +21,8 @@ struct RdbChecked {
 };
 
 // `print` gets lines, with their ends. Bytes behind the end are wrong unless `may_go_on`.
-RdbChecked CheckRdb(std::string_view bytes, const std::string& name, UnixMillis now, bool may_go_on,
+RdbChecked CheckRdb(std::string_view bytes, const std::string& name, const TypeSettings& types,
+                    UnixMillis now, bool may_go_on,
                     const std::function<void(const std::string&)>& print);
 
 }  // namespace slotmesh::node

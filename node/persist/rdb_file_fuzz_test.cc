@@ -67,6 +67,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (loaded) CHECK_EQ(streamed.size(), whole.size());
 
   const auto discard = [](const std::string&) {};
-  CHECK(CheckRdb(bytes, "input", /*now=*/0, /*may_go_on=*/true, discard).size <= size);
+  CHECK(CheckRdb(bytes, "input", {}, /*now=*/0, /*may_go_on=*/true, discard).size <= size);
   return 0;
 }

@@ -10,6 +10,7 @@
 #include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
 #include "node/types/load_value.h"
+#include "node/types/module_form.h"
 #include "node/types/module_values.h"
 #include "slots/base/strings.h"
 #include "slots/base/time_units.h"
@@ -202,7 +203,9 @@ bool RdbFileReader::ReadValue(RdbType type, std::string_view key) {
     std::string_view value;
     return reader_.String(&value, &scratch_) && PassOn(Entry::NewString(key, value, notes_.expiry));
   }
-  if (type == RdbType::kModule2 && !BeforeModuleData()) return false;
+  const bool of_module =
+      type == RdbType::kModule2 && BuiltInTypeOf(reader_, options_.type_settings) == nullptr;
+  if (of_module && !BeforeModuleData()) return false;
   reader_.set_place({key, static_cast<int>(notes_.database)});
   reader_.set_file(&file_);
   const absl::StatusOr<Object*> object = LoadValue(type, reader_, options_.type_settings);

@@ -107,9 +107,10 @@ void ConfigFollower::OnModulesChanged() {
   }
   for (const auto& record : applied_->OfKind(ConfigKind::kSetting)) {
     const std::string& name = record->key.name;
-    const bool set_here =
-        settings_.StateOf(name).value_or(SettingState()).origin == SettingOrigin::kNode;
-    if (FindDirective(name) == nullptr && !set_here) ApplySetting(name);
+    const SettingState state = settings_.StateOf(name).value_or(SettingState());
+    // A directive can have another value because a module has replaced it, or has given it back.
+    const bool affected = FindDirective(name) == nullptr || state.value != record->value;
+    if (affected && state.origin != SettingOrigin::kNode) ApplySetting(name);
   }
 }
 

@@ -1,0 +1,27 @@
+#include "node/extensions/families.h"
+
+namespace slotmesh::node {
+
+std::vector<ExtensionFamily> ExtensionFamilies() {
+  return {
+      {.module = "ReJSON", .enabled = &Config::builtin_json, .categories = Acl::kJson},
+      {.module = "bf",
+       .enabled = &Config::builtin_sketches,
+       .categories = Acl::kBloom | Acl::kCuckoo | Acl::kCms | Acl::kTopK | Acl::kTDigest,
+       .directives = {"bf-error-rate", "bf-initial-size", "bf-expansion-factor", "cf-bucket-size",
+                      "cf-initial-size", "cf-max-iterations", "cf-expansion-factor",
+                      "cf-max-expansions"}},
+  };
+}
+
+const ExtensionTypes& AllExtensionTypes() {
+  static const ExtensionTypes kTypes = [] {
+    ExtensionTypes types;
+    for (const ExtensionFamily& family : ExtensionFamilies())
+      types.insert(types.end(), family.types.begin(), family.types.end());
+    return types;
+  }();
+  return kTypes;
+}
+
+}  // namespace slotmesh::node
