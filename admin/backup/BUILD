@@ -12,6 +12,8 @@ cc_folder(
         "//admin/store",
         "//admin/view",
         "//node/commands/server",
+        "//node/extensions",
+        "//node/keyspace",
         "//node/persist",
         "//node/replication",
         "//node/resp",

@@ -10,26 +10,43 @@
 #include "admin/repository/contents.h"
 #include "admin/repository/names.h"
 #include "admin/repository/stored_file.h"
+#include "admin/restore/opaque_modules.h"
 #include "admin/restore/saved_keys.h"
 #include "node/commands/server/digest.h"
+#include "node/extensions/families.h"
+#include "node/keyspace/entry_codec.h"
 
 namespace slotmesh::admin {
 namespace {
 
+// A module's value counts only by its type. This adds its contents if a built-in type reads them.
+void MixExtensionValue(const node::Entry& entry, node::Digest* digest) {
+  const node::DumpedValue value{.type = node::RdbType::kModule2, .body = OpaqueBodyOf(entry)};
+  if (value.body.empty()) return;
+  const absl::StatusOr<node::Entry*> loaded = node::LoadEntry(
+      entry.key(), value, node::kNoExpiry, {.extension_types = &node::AllExtensionTypes()});
+  if (!loaded.ok()) return;
+  node::MixValue(**loaded, digest);
+  node::Entry::Free(*loaded);
+}
+
 // The digest of the keys that `state` assigns to the file. Removes the file.
-absl::StatusOr<std::string> ConsumeDigest(const absl::StatusOr<std::string>& path,
+absl::StatusOr<std::string> ConsumeDigest(const Workbench& bench,
+                                          const absl::StatusOr<std::string>& path,
                                           const backup::ShardState& state, int64_t now_ms) {
   if (!path.ok()) return path;
   auto keys = SavedKeys::Open({{*path, SavedFile::Origin{state, state.slots}}}, {}, now_ms);
   std::remove(path->c_str());
   if (!keys.ok()) return keys.status();
   node::Digest all;
-  const absl::Status read = keys->ForEach([&all](const SavedKeys::Key& key) {
+  const absl::Status read = keys->ForEach([&](const SavedKeys::Key& key) {
     node::Digest one;
     one.Mix(absl::StrCat(key.whole != nullptr ? key.whole->slot : key.database, " ",
                          key.entry.expiry()));
     one.Mix(key.entry.key());
     node::MixValue(key.entry, &one);
+    // A real module may replay its commands with another result, as RedisBloom's Top-K does.
+    if (!bench.loads_modules()) MixExtensionValue(key.entry, &one);
     all.Xor(one.bytes());
     return absl::OkStatus();
   });
@@ -145,9 +162,9 @@ void Verifier::CheckLatest(const backup::Contents& contents, int64_t listed_ms) 
 absl::Status Verifier::Compare(const absl::StatusOr<std::string>& path,
                                const backup::StoredFile& file, const backup::ShardState& state,
                                int64_t ms) {
-  const absl::StatusOr<std::string> got = ConsumeDigest(path, state, ms);
+  const absl::StatusOr<std::string> got = ConsumeDigest(bench_, path, state, ms);
   const absl::StatusOr<std::string> wanted =
-      got.ok() ? ConsumeDigest(bench_.Download(file), state, ms) : got;
+      got.ok() ? ConsumeDigest(bench_, bench_.Download(file), state, ms) : got;
   if (!wanted.ok()) return wanted.status();
   ++verdict_.loaded;
   ++verdict_.compared;
@@ -172,7 +189,8 @@ void Verifier::CheckLog(const backup::ShardLog& log) {
   const std::optional<backup::ShardLog::Cut> end = log.Find(log.last_ms());
   if (!failure_.ok() || !end.has_value()) return;
   const absl::StatusOr<std::string> path = bench_.Replay(*end->base, log.StepsOf(*end), end->ms);
-  NoteUnlessPruned(ConsumeDigest(path, *end->state, end->ms).status(), end->base->ManifestName());
+  NoteUnlessPruned(ConsumeDigest(bench_, path, *end->state, end->ms).status(),
+                   end->base->ManifestName());
   if (path.ok()) ++verdict_.loaded;
 }
 

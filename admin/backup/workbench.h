@@ -33,6 +33,7 @@ class Workbench {
   explicit Workbench(Environment environment) : env_(std::move(environment)) {}
 
   backup::Repository& repository() const { return env_.repository; }
+  bool loads_modules() const { return !env_.scratch.modules.empty(); }
 
   // These four return the path of a file in the work folder.
   absl::StatusOr<std::string> Download(const backup::StoredFile& file);

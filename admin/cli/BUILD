@@ -29,6 +29,7 @@ cc_folder(
         "//gossip/bus",
         "//node/cluster/link",
         "//node/config",
+        "//node/extensions",
         "//node/persist",
         "//node/process",
         "//node/resp",

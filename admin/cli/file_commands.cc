@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/render.h"
+#include "node/extensions/families.h"
 #include "node/persist/check_tools.h"
 
 namespace slotmesh::admin {
@@ -108,7 +109,8 @@ Subcommand CheckAofCommand() {
 int CheckFile(node::CheckTool tool, const std::string& program,
               const std::vector<std::string>& words, const CliEnvironment& environment) {
   return node::RunCheckTool(tool, program, words,
-                            {.now = absl::ToUnixMillis(environment.now()),
+                            {.types = {.extension_types = &node::AllExtensionTypes()},
+                             .now = absl::ToUnixMillis(environment.now()),
                              .print = environment.out,
                              .read_line = environment.read_line});
 }

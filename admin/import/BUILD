@@ -9,6 +9,7 @@ cc_folder(
         "//admin/writer",
         "//node/codec",
         "//node/data",
+        "//node/extensions",
         "//node/resp",
         "//node/threads",
         "//node/types",

@@ -18,26 +18,44 @@ constexpr size_t kRereadKeysMax = 100'000;
 constexpr absl::Duration kRereadPause = absl::Milliseconds(250);  // Lets a running copy catch up.
 constexpr int kComparisonsMax = 3;
 
-// The names in the seed's reply to a command that lists things. Absent if it denies the command.
-std::optional<std::set<std::string>> AskForNames(const CopySide& side,
-                                                 const std::vector<std::string>& words) {
+// The elements of the seed's reply to a command that lists things. Absent if it denies the command.
+std::optional<std::vector<node::ReplyValue>> AskForList(const CopySide& side,
+                                                        const std::vector<std::string>& words) {
   absl::StatusOr<RespClient> client = side.open()(side.seed());
   const auto list = client.ok() ? client->Ask(words) : client.status();
   if (!list.ok() || (list->is_error() && CauseOf(*list) != Cause::kUnknownCommand))
     return std::nullopt;
-  std::set<std::string> names;
-  for (const node::ReplyValue& item : list->elements)
-    names.insert(item.elements.empty() ? item.text : ConfigPairs(item)["name"]);
-  return names;
+  return list->elements;
 }
 
 std::set<std::string> LackingNames(const CopySide& source, const CopySide& destination,
                                    const std::vector<std::string>& words) {
-  std::optional<std::set<std::string>> wanted = AskForNames(source, words);
-  const std::optional<std::set<std::string>> held = AskForNames(destination, words);
+  const auto wanted = AskForList(source, words);
+  const auto held = AskForList(destination, words);
   if (!wanted.has_value() || !held.has_value()) return {};
-  for (const std::string& name : *held) wanted->erase(name);
-  return *std::move(wanted);
+  std::set<std::string> names;
+  for (const node::ReplyValue& name : *wanted) names.insert(name.text);
+  for (const node::ReplyValue& name : *held) names.erase(name.text);
+  return names;
+}
+
+// Leaves out what is built into the source: Valkey's Lua, and the modules with an empty path.
+std::set<std::string> LackingModules(const CopySide& source, const CopySide& destination) {
+  const auto wanted = AskForList(source, {"MODULE", "LIST"});
+  const auto held = AskForList(destination, {"MODULE", "LIST"});
+  if (!wanted.has_value() || !held.has_value()) return {};
+  std::set<std::string> names;
+  for (const node::ReplyValue& module : *wanted) {
+    auto fields = ConfigPairs(module);
+    if (!fields.contains("path") || !fields["path"].empty()) names.insert(fields["name"]);
+  }
+  names.erase("lua");
+  for (const node::ReplyValue& module : *held) {
+    const std::string name = ConfigPairs(module)["name"];
+    names.erase(name);
+    if (name == "ReJSON") names.erase("json");  // valkey-json has the same type and commands.
+  }
+  return names;
 }
 
 // True if the layout is still the same.
@@ -128,8 +146,7 @@ absl::StatusOr<SidesCompared> CompareSides(CopySide source, CopySide destination
   }
   result.omits_whole_databases = OmitsWholeDatabases(source) || OmitsWholeDatabases(destination);
   result.users = LackingNames(source, destination, {"ACL", "USERS"});
-  result.modules = LackingNames(source, destination, {"MODULE", "LIST"});
-  for (const char* built_in : {"lua", "vectorset"}) result.modules.erase(built_in);
+  result.modules = LackingModules(source, destination);
   result.indexes = LackingNames(source, destination, {"FT._LIST"});
   return result;
 }

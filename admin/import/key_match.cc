@@ -7,8 +7,10 @@
 #include "node/codec/dump.h"
 #include "node/codec/rdb_format.h"
 #include "node/codec/rdb_reader.h"
+#include "node/codec/type_id.h"
 #include "node/data/hash.h"
 #include "node/data/hyperloglog.h"
+#include "node/extensions/families.h"
 #include "node/types/hash.h"
 #include "node/types/load_value.h"
 #include "node/types/stream.h"
@@ -35,7 +37,8 @@ class ValueHasher final : public node::DigestSink {
 
 struct ValueSummary {
   node::ValueKind kind = node::ValueKind::kString;
-  uint64_t content = 0;  // A digest, or the id of a module's type.
+  uint64_t module_type = 0;  // TypeId::NameBits() of a value in a module's form.
+  uint64_t content = 0;      // A digest. The kind kModule has none.
   uint64_t groups = 0;
   bool expires_whole = false;  // A hash whose fields are all about to expire.
 };
@@ -89,7 +92,6 @@ void ClearCachedCount(std::string* text) {
 
 // Leaves out the hash fields that expire before `horizon_ms`. Absent for a malformed payload.
 std::optional<ValueSummary> SummarisePayload(std::string_view payload, int64_t horizon_ms) {
-  constexpr int kModuleVersionBits = 10;  // The low bits of a module type's id.
   const absl::StatusOr<node::DumpedValue> value = node::OpenDump(payload, /*any_version=*/true);
   if (!value.ok()) return std::nullopt;
   if (value->type == node::RdbType::kString) {
@@ -99,17 +101,19 @@ std::optional<ValueSummary> SummarisePayload(std::string_view payload, int64_t h
     return ValueSummary{.content = node::HashBytes(*text, 0)};
   }
   node::RdbReader reader(value->body);
-  const absl::StatusOr<node::Object*> object =
-      node::LoadValue(value->type, reader, {.sanitize = true});
+  uint64_t type_id = 0;
+  const bool has_type_id =
+      value->type == node::RdbType::kModule2 && node::RdbReader(reader).Length(&type_id);
+  const absl::StatusOr<node::Object*> object = node::LoadValue(
+      value->type, reader, {.sanitize = true, .extension_types = &node::AllExtensionTypes()});
+  if (!object.ok() && !has_type_id) return std::nullopt;
+  ValueSummary summary{.kind = node::ValueKind::kModule};
   if (object.ok()) {
-    const ValueSummary summary = SummariseObject(**object, horizon_ms);
+    summary = SummariseObject(**object, horizon_ms);
     (*object)->type->Free(*object);
-    return summary;
   }
-  uint64_t id = 0;
-  if (value->type != node::RdbType::kModule2 || !node::RdbReader(value->body).Length(&id))
-    return std::nullopt;
-  return ValueSummary{.kind = node::ValueKind::kModule, .content = id >> kModuleVersionBits};
+  summary.module_type = node::TypeId::NameBits(type_id);
+  return summary;
 }
 
 std::string_view WithoutDumpFooter(std::string_view payload) {
@@ -122,10 +126,10 @@ KeyMatch MatchValues(std::string_view source, std::string_view destination, int6
   const std::optional<ValueSummary> wanted = SummarisePayload(source, horizon_ms);
   const std::optional<ValueSummary> held = SummarisePayload(destination, horizon_ms);
   if (!wanted.has_value() || !held.has_value()) return KeyMatch::kOtherValue;
+  if (wanted->module_type != held->module_type) return KeyMatch::kOtherType;
+  if (wanted->kind == node::ValueKind::kModule || held->kind == node::ValueKind::kModule)
+    return KeyMatch::kSameType;
   if (wanted->kind != held->kind) return KeyMatch::kOtherType;
-  if (wanted->kind == node::ValueKind::kModule) {
-    return wanted->content == held->content ? KeyMatch::kSameType : KeyMatch::kOtherType;
-  }
   if (wanted->content != held->content) return KeyMatch::kOtherValue;
   return wanted->groups == held->groups ? KeyMatch::kEqual : KeyMatch::kOtherGroups;
 }

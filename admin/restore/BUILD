@@ -16,6 +16,7 @@ cc_folder(
         "//node/cluster/link",
         "//node/codec",
         "//node/config",
+        "//node/extensions",
         "//node/keyspace",
         "//node/persist",
         "//node/resp",

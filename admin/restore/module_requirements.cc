@@ -19,10 +19,11 @@ absl::Status CheckRequirement(const backup::RequiredModule& module,
     if (!shard.slots.empty())
       members.insert(members.end(), shard.replicas.begin(), shard.replicas.end());
   }
-  // Each module is listed as: name NAME ver VERSION ...
+  // Each module is listed as: name NAME ver VERSION path PATH ...
+  // A built-in family has no path, and meets no requirement.
   const auto suffices = [&module](const node::ReplyValue& one) {
-    return one.elements.size() >= 4 && one.elements[1].text == module.name &&
-           one.elements[3].integer >= module.min_version;
+    return one.elements.size() >= 6 && !one.elements[5].text.empty() &&
+           one.elements[1].text == module.name && one.elements[3].integer >= module.min_version;
   };
   for (const auto& [member, status, loaded] :
        AskServers(members, destination.cluster().open, {"MODULE", "LIST"})) {

@@ -1,5 +1,6 @@
 #include "admin/restore/opaque_modules.h"
 
+#include "admin/restore/large_value.h"
 #include "node/codec/key_metadata.h"
 #include "node/codec/rdb_reader.h"
 #include "node/codec/rdb_writer.h"
@@ -42,7 +43,7 @@ class OpaqueType final : public node::ValueType {
   }
   // A module may save equal values as different bytes.
   void Digest(const node::Object& object, node::DigestSink& sink) const override {
-    sink.Ordered(TypeOfOpaqueValue(object));
+    sink.Ordered(TypeAtStartOf(BytesOf(object)));
   }
 };
 
@@ -81,8 +82,11 @@ std::string TypeAtStartOf(std::string_view bytes) {
 
 std::string ModuleRecord::type() const { return TypeAtStartOf(bytes); }
 
-std::string TypeOfOpaqueValue(const node::Object& value) {
-  return TypeAtStartOf(OpaqueType::BytesOf(value));
+std::string_view OpaqueBodyOf(const node::Entry& entry) {
+  const EncodedValue* const large = LargeValue::In(entry);
+  if ((large != nullptr ? large->kind() : entry.kind()) != node::ValueKind::kModule) return {};
+  if (large != nullptr) return large->body();
+  return OpaqueType::BytesOf(*entry.object());
 }
 
 absl::StatusOr<node::Object*> OpaqueModules::Load(node::RdbReader& reader) {

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/keyspace/entry.h"
 #include "node/types/module_values.h"
 
 namespace slotmesh::admin {
@@ -26,8 +27,8 @@ struct ModuleRecord {
 
 // The name of the data type whose id begins a module's value or record.
 std::string TypeAtStartOf(std::string_view bytes);
-// The name of the data type of a value that OpaqueModules has loaded.
-std::string TypeOfOpaqueValue(const node::Object& value);
+// The bytes of a module's value that the tool has not loaded. Empty for any other entry.
+std::string_view OpaqueBodyOf(const node::Entry& entry);
 
 class OpaqueModules final : public node::ModuleValues {
  public:

@@ -10,6 +10,7 @@
 #include "admin/restore/large_value.h"
 #include "admin/session/advice.h"
 #include "functions/engine/flags.h"
+#include "node/extensions/families.h"
 #include "node/persist/rdb_file_reader.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/numbers.h"
@@ -97,8 +98,12 @@ absl::Status FilePass::Read(const std::string& path, const node::MappedFile& fil
   if (absl::IsDataLoss(node::CheckRdbHeader(bytes, /*any_version=*/true))) {
     return absl::DataLossError(absl::StrCat(path, " is not an RDB file"));
   }
-  const node::TypeSettings settings{.sanitize = true,
-                                    .module_values = keeps_modules_ ? &modules_ : nullptr};
+  // A restore passes the values of extension types on as bytes, because a module may have saved
+  // them.
+  const node::TypeSettings settings{
+      .sanitize = true,
+      .module_values = keeps_modules_ ? &modules_ : nullptr,
+      .extension_types = keeps_modules_ ? nullptr : &node::AllExtensionTypes()};
   node::RdbFileReader reader(bytes, {.type_settings = settings, .check_checksum = !trusted}, *this);
   release_ = [&file](std::string_view part) { file.Release(part); };
   absl::StatusOr<bool> done = false;

@@ -10,9 +10,9 @@
 #include "admin/import/destination_room.h"
 #include "admin/import/side_checks.h"
 #include "admin/resp/cause.h"
-#include "admin/restore/large_value.h"
 #include "admin/restore/memory_settings.h"
 #include "admin/restore/module_requirements.h"
+#include "admin/restore/opaque_modules.h"
 #include "admin/restore/restore_config.h"
 #include "admin/restore/restore_modules.h"
 #include "admin/session/advice.h"
@@ -147,10 +147,8 @@ absl::Status Restorer::ChooseKind() {
 }
 
 absl::Status Restorer::CheckValue(const SavedKeys::Key& key, const Place& place) {
-  const EncodedValue* const large = LargeValue::In(key.entry);
-  if ((large != nullptr ? large->kind() : key.entry.kind()) == node::ValueKind::kModule) {
-    module_types_.insert(large != nullptr ? TypeAtStartOf(large->body())
-                                          : TypeOfOpaqueValue(*key.entry.object()));
+  if (const std::string_view body = OpaqueBodyOf(key.entry); !body.empty()) {
+    module_types_.insert(TypeAtStartOf(body));
   }
   // A whole database may not exist yet, so the owner of a hash slot answers for it.
   const absl::Status fits = CheckValueSize(target_.writer(), place.database, key.entry);

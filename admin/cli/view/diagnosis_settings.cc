@@ -79,10 +79,13 @@ bool IsSmallerLimit(const std::string& replica, const std::string& primary) {
   return own != 0 && (wanted == 0 || own < wanted / 100 * kMaxmemoryPercentMin);
 }
 
+// Such a directive turns a built-in family of types on or off.
+bool IsFamilySwitch(const std::string& name) { return name.starts_with("builtin-"); }
+
 bool Matters(const std::string& name, const std::string& replica, const std::string& primary) {
   if (name == "maxmemory") return IsSmallerLimit(replica, primary);
   if (name == "save") return replica.empty() != primary.empty();
-  return replica != primary;
+  return replica != primary && !IsFamilySwitch(name);
 }
 
 void CompareWithPrimary(const wire::Node& replica, const Directives& own, const wire::Node& primary,
@@ -111,6 +114,27 @@ void CompareWithPrimary(const wire::Node& replica, const Directives& own, const 
     finding.command = CallCommandFor(replica, StrCat("CONFIG SET", changes));
   }
   Add(finding, &replica, status);
+}
+
+void CompareBuiltInFamilies(const Survey& survey, wire::ClusterStatus* status) {
+  std::map<std::string, std::map<bool, Holders>> switches;
+  for (const wire::Node& node : status->nodes()) {
+    const wire::SettingsReply* const settings = SettingsOf(survey, node);
+    if (settings == nullptr) continue;
+    for (const auto& [name, value] : DirectivesOf(*settings)) {
+      if (IsFamilySwitch(name)) switches[name][value == "yes"].push_back(&node);
+    }
+  }
+  for (const auto& [name, by_state] : switches) {
+    if (by_state.size() < 2) continue;
+    Add({.severity = Severity::kWarning,
+         .state = State::kModulesDiffer,
+         .cause = StrCat(name, " is off on ", AddressList(by_state.at(false))),
+         .consequence = "A replica without these types lacks their writes, and a slot cannot move "
+                        "to a node that cannot load its values.",
+         .advice = "Give all nodes the same value, and restart those that change."},
+        nullptr, status);
+  }
 }
 
 }  // namespace
@@ -179,6 +203,7 @@ void CompareDirectives(const Survey& survey, wire::ClusterStatus* status) {
 
 // Slots and roles move between all members that hold data, so all of them are compared.
 void CompareModules(const Survey& survey, wire::ClusterStatus* status) {
+  CompareBuiltInFamilies(survey, status);
   Holders all;
   std::map<std::string, std::map<int64_t, Holders>> modules;
   for (const wire::Node& node : status->nodes()) {
