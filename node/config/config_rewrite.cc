@@ -140,7 +140,12 @@ absl::Status RewriteFailed(int error) {
   return absl::UnavailableError(StrCat("Rewriting config file: ", strerror(error)));
 }
 
-bool IsOfExtension(std::string_view name) { return name[0] != '#' && name.find('.') != name.npos; }
+// True if the line's first word is the name of a module's setting, and of no directive.
+bool IsOfExtension(const std::vector<std::string>& words, const ConfigExtension& extension) {
+  if (words.empty() || FindDirective(words[0]) != nullptr) return false;
+  const std::string& name = words[0];
+  return (name[0] != '#' && name.find('.') != name.npos) || extension.EverHad(name);
+}
 
 // The directive's lines, as they are wanted, stand where the first of them stood, or `at_end`.
 std::string WithLines(std::string_view old_text, std::string_view directive,
@@ -245,19 +250,13 @@ std::string ConfigStore::RewriteOthers(std::string_view old_text) const {
   }
   std::string text;
   for (const Line& line : SplitLines(old_text)) {
-    const auto words = SplitArgs(line.text);
-    const auto setting =
-        !words.has_value() || words->empty()
-            ? settings.end()
-            : std::find_if(settings.begin(), settings.end(), [&](const auto& candidate) {
-                return EqualsIgnoreCase(candidate.name, (*words)[0]);
-              });
+    const auto words = SplitArgs(line.text).value_or(std::vector<std::string>());
+    const auto setting = std::find_if(settings.begin(), settings.end(), [&](const auto& candidate) {
+      return !words.empty() && EqualsIgnoreCase(candidate.name, words[0]);
+    });
     if (setting == settings.end()) {
       // A module's that is gone would keep the server from starting.
-      const bool is_orphan = words.has_value() && !words->empty() &&
-                             FindDirective((*words)[0]) == nullptr &&
-                             (IsOfExtension((*words)[0]) || extension_->EverHad((*words)[0]));
-      if (!is_orphan) text += line.text + "\n";
+      if (!IsOfExtension(words, *extension_)) text += line.text + "\n";
       continue;
     }
     if (!IncludedLines(setting->name).empty()) continue;  // Its line must follow the include.
