@@ -28,7 +28,9 @@ _PLACES = {
     "refused": "The single port refuses it.",
     "only there": "Only the single port has it.",
 }
-_HEADINGS = {"hyperloglog": "HyperLogLog", "pubsub": "Pub/Sub"}
+_HEADINGS = {"bf": "Bloom filter", "cf": "Cuckoo filter", "cms": "Count-min sketch",
+             "hyperloglog": "HyperLogLog", "json": "JSON", "pubsub": "Pub/Sub",
+             "tdigest": "T-digest", "topk": "Top-K"}
 
 
 def syntax(argument: Row) -> str:
