@@ -95,7 +95,11 @@ header_library(
 # needs it and Debian has no static build of that.
 static_libraries(
     name = "static_libraries",
-    first = ["jemalloc_pic"],
+    first = [
+        "jemalloc_pic",
+        "stemmer",
+        "utf8proc",
+    ],
     packages = ABSEIL + [
         "grpc++",
         "openssl",
@@ -159,6 +163,18 @@ header_library(
 system_library(
     name = "re2",
     packages = ["re2"],
+)
+
+header_library(
+    name = "stemmer",
+    header = "libstemmer.h",
+    link = ["-lstemmer"],
+)
+
+header_library(
+    name = "utf8proc",
+    header = "utf8proc.h",
+    link = ["-lutf8proc"],
 )
 
 system_library(

@@ -2,11 +2,13 @@
 #ifndef SLOTMESH_NODE_SEARCH_INDEXES_DOC_SET_H_
 #define SLOTMESH_NODE_SEARCH_INDEXES_DOC_SET_H_
 
-#include <algorithm>
+#include <array>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 namespace slotmesh::node::search {
@@ -22,51 +24,86 @@ inline DocId MakeDocId(size_t segment, size_t local) { return segment * kSegment
 inline size_t SegmentOf(DocId doc) { return doc / kSegmentDocsMax; }
 inline LocalId LocalOf(DocId doc) { return doc % kSegmentDocsMax; }
 
-// Documents of one segment. It allocates nothing while it is empty.
+// Documents of one segment. A summary marks the words that have members, so the cost of an
+// operation follows their number. A set allocates nothing until it gets a member.
 class Bitmap {
  public:
-  // False also for some empty sets.
-  bool is_unallocated() const { return words_.empty(); }
-  bool Contains(size_t id) const {
-    return id / 64 < words_.size() && (words_[id / 64] & Bit(id)) != 0;
+  Bitmap() = default;
+  Bitmap(const Bitmap& other) { Unite(other); }
+  Bitmap(Bitmap&& other) noexcept
+      : summary_(std::exchange(other.summary_, {})), words_(std::move(other.words_)) {}
+  Bitmap& operator=(Bitmap other) noexcept {
+    summary_ = other.summary_;
+    words_ = std::move(other.words_);
+    return *this;
   }
+
+  bool empty() const { return summary_ == Summary(); }
+  bool Contains(size_t id) const { return (Word(id / 64) & Bit(id)) != 0; }
   size_t Count() const {
     size_t count = 0;
-    for (const uint64_t word : words_) count += std::popcount(word);
+    ForEachWord([&](size_t i) { count += std::popcount(words_[i]); });
     return count;
   }
   // The lowest member from `id` on, or kSegmentDocsMax.
   size_t Next(size_t id) const {
-    for (uint64_t mask = -Bit(id), i = id / 64; i < words_.size(); ++i, mask = UINT64_MAX) {
-      if ((words_[i] & mask) != 0) return i * 64 + std::countr_zero(words_[i] & mask);
+    if (id >= kSegmentDocsMax) return kSegmentDocsMax;
+    if (const uint64_t rest = Word(id / 64) >> id % 64) return id + std::countr_zero(rest);
+    const size_t from = id / 64 + 1;
+    for (uint64_t mask = -Bit(from), i = from / 64; i < summary_.size(); ++i, mask = UINT64_MAX) {
+      if ((summary_[i] & mask) == 0) continue;
+      const size_t word = i * 64 + std::countr_zero(summary_[i] & mask);
+      return word * 64 + std::countr_zero(words_[word]);
     }
     return kSegmentDocsMax;
   }
-
-  void Add(size_t id) {
-    if (id / 64 >= words_.size()) words_.resize(std::bit_ceil(id / 64 + 1));
-    words_[id / 64] |= Bit(id);
+  // Visits the members in ascending order.
+  template <typename Visit>
+  void ForEach(Visit visit) const {
+    ForEachWord([&](size_t i) { ForEachBit(i, words_[i], visit); });
   }
+  size_t MemoryUsage() const { return words_ == nullptr ? 0 : kWords * sizeof(uint64_t); }
+
+  void Add(size_t id) { SetBits(id / 64, Bit(id)); }
   void Remove(size_t id) {
-    if (Contains(id)) words_[id / 64] ^= Bit(id);
+    if (Contains(id)) KeepBits(id / 64, ~Bit(id));
   }
   void Intersect(const Bitmap& other) {
-    words_.resize(std::min(words_.size(), other.words_.size()));
-    for (size_t i = 0; i < words_.size(); ++i) words_[i] &= other.words_[i];
-  }
-  void Unite(const Bitmap& other) {
-    words_.resize(std::max(words_.size(), other.words_.size()));
-    for (size_t i = 0; i < other.words_.size(); ++i) words_[i] |= other.words_[i];
+    ForEachWord([&](size_t i) { KeepBits(i, other.Word(i)); });
   }
   void Subtract(const Bitmap& other) {
-    const size_t common = std::min(words_.size(), other.words_.size());
-    for (size_t i = 0; i < common; ++i) words_[i] &= ~other.words_[i];
+    ForEachWord([&](size_t i) { KeepBits(i, ~other.Word(i)); });
+  }
+  void Unite(const Bitmap& other) {
+    other.ForEachWord([&](size_t i) { SetBits(i, other.words_[i]); });
   }
 
  private:
-  static uint64_t Bit(size_t id) { return uint64_t{1} << id % 64; }
+  static constexpr size_t kWords = kSegmentDocsMax / 64;
+  using Summary = std::array<uint64_t, kWords / 64>;
 
-  std::vector<uint64_t> words_;
+  static uint64_t Bit(size_t id) { return uint64_t{1} << id % 64; }
+  template <typename Visit>
+  static void ForEachBit(size_t index, uint64_t bits, Visit& visit) {
+    for (; bits != 0; bits &= bits - 1) visit(index * 64 + std::countr_zero(bits));
+  }
+  template <typename Visit>
+  void ForEachWord(Visit visit) const {
+    for (size_t i = 0; i < summary_.size(); ++i) ForEachBit(i, summary_[i], visit);
+  }
+
+  uint64_t Word(size_t i) const { return (summary_[i / 64] & Bit(i)) != 0 ? words_[i] : 0; }
+  void SetBits(size_t i, uint64_t bits) {
+    if (words_ == nullptr) words_ = std::make_unique_for_overwrite<uint64_t[]>(kWords);
+    words_[i] = Word(i) | bits;
+    summary_[i / 64] |= Bit(i);
+  }
+  void KeepBits(size_t i, uint64_t bits) {
+    if ((words_[i] &= bits) == 0) summary_[i / 64] &= ~Bit(i);
+  }
+
+  Summary summary_ = {};
+  std::unique_ptr<uint64_t[]> words_;  // Undefined where the summary has no mark.
 };
 
 // Documents of all segments.

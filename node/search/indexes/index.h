@@ -5,15 +5,22 @@
 #ifndef SLOTMESH_NODE_SEARCH_INDEXES_INDEX_H_
 #define SLOTMESH_NODE_SEARCH_INDEXES_INDEX_H_
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
+#include "absl/container/btree_set.h"
+#include "absl/container/flat_hash_map.h"
 #include "node/keyspace/entry.h"
 #include "node/search/indexes/budget.h"
 #include "node/search/indexes/doc_set.h"
+#include "node/search/indexes/segment.h"
+#include "node/search/indexes/vector_index.h"
 #include "node/search/parser/definition.h"
 #include "slots/slot_set.h"
 
@@ -35,7 +42,7 @@ class Index {
   explicit Index(std::shared_ptr<const Definition> definition);
   ~Index();
 
-  const Definition& definition() const;
+  const Definition& definition() const { return *definition_; }
   // True if the key has one of the prefixes.
   bool Covers(std::string_view key) const;
 
@@ -45,7 +52,7 @@ class Index {
   // A key that needs an Update() before the next query, because it or a field has expired.
   std::optional<std::string> NextExpired(UnixMillis now) const;
   // A key whose Update() helps to free memory. Queries need not wait for it.
-  std::optional<std::string> NextToCompact();
+  std::optional<std::string> NextToCompact() const;
   // Removes the documents of these slots. *cursor starts at 0.
   bool RemoveSlots(const slots::SlotSet& slots, DocId* cursor, Budget& budget);
   // Links vectors and frees memory. Queries need not wait for it.
@@ -53,12 +60,56 @@ class Index {
   // Frees nearly all memory. Only this and the destructor may follow.
   bool Dismantle(Budget& budget);
 
-  std::string_view KeyOf(DocId doc) const;
+  std::string_view KeyOf(DocId doc) const { return segments_[SegmentOf(doc)]->KeyOf(LocalOf(doc)); }
   // The first number of a NUMERIC field, or NaN.
-  double NumberOf(DocId doc, FieldId field) const;
+  double NumberOf(DocId doc, FieldId field) const {
+    return segments_[SegmentOf(doc)]->field(field).numbers.FirstOf(LocalOf(doc));
+  }
   IndexFigures Figures() const;
   // The time grows with the number of segments and fields.
   size_t MemoryUsage() const;
+
+  // --- For the Matcher. ---
+
+  size_t size() const { return size_; }
+  // By number. Some are null.
+  const std::vector<std::unique_ptr<Segment>>& segments() const { return segments_; }
+  // REQUIRES: a VECTOR field.
+  const VectorIndex& vectors(FieldId field) const { return *vectors_[field]; }
+  const StopWords& stop_words() const { return analyzer_.stop_words; }
+  const slots::SlotSet& used_slots() const { return used_slots_; }
+  std::optional<DocId> Find(const HashedName& key) const;
+
+ private:
+  // With this many tables, one of them grows within a millisecond.
+  static constexpr int kKeyTableBits = 8;
+  static size_t TableOf(const HashedName& key) { return key.hash >> (64 - kKeyTableBits); }
+
+  // Returns false if the key is no document.
+  bool ReadContent(std::string_view key, const Entry* entry, UnixMillis now);
+  size_t OpenSegment();
+  DocId Append(const HashedName& key, int slot);
+  // Removes all of a document but its vectors.
+  void Unlist(const HashedName& key, DocId doc);
+  void Remove(const HashedName& key, DocId doc);
+  void SetExpiry(DocId doc, UnixMillis expiry);
+  bool FreeRetired(Budget& budget);
+
+  const std::shared_ptr<const Definition> definition_;
+  ContentReader reader_;
+  Analyzer analyzer_;
+
+  std::vector<std::unique_ptr<Segment>> segments_;
+  size_t newest_ = 0;
+  std::vector<std::unique_ptr<Segment>> retired_;
+  std::vector<std::unique_ptr<VectorIndex>> vectors_;  // By field. Null for other types.
+
+  size_t size_ = 0;
+  std::array<NameTable, 1 << kKeyTableBits> docs_by_key_;
+  absl::btree_set<std::pair<UnixMillis, DocId>> expiries_;
+  absl::flat_hash_map<slots::Slot, uint32_t> docs_per_slot_;
+  slots::SlotSet used_slots_;
+  IndexFigures failures_;  // Only the fields about failures are set.
 };
 
 }  // namespace slotmesh::node::search

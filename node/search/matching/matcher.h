@@ -6,13 +6,19 @@
 #define SLOTMESH_NODE_SEARCH_MATCHING_MATCHER_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "absl/container/btree_map.h"
 #include "absl/functional/function_ref.h"
 #include "absl/types/span.h"
 #include "node/search/indexes/index.h"
+#include "node/search/indexes/vector_search.h"
+#include "node/search/matching/plan.h"
+#include "node/search/matching/scoring.h"
+#include "node/search/matching/task.h"
 #include "node/search/parser/query.h"
 #include "slots/slot_set.h"
 
@@ -23,16 +29,6 @@ struct Scope {
   const slots::SlotSet* slots = nullptr;  // Null: all.
   absl::Span<const std::string> excluded_keys = {};
 };
-
-// The inputs of text scores. Each number is the sum over all shards.
-struct TextStatistics {
-  uint64_t documents = 0;
-  uint64_t words = 0;
-  std::vector<uint64_t> frequencies;  // The query and the definition decide its size.
-};
-
-// True if the query's scores depend on TextStatistics.
-bool NeedsStatistics(const Query& query);
 
 struct Hit {
   DocId doc;
@@ -52,11 +48,41 @@ class Matcher {
   // Finds the matches. With KNN, they are the nearest ones.
   bool Match(Budget& budget);
   // REQUIRES: Match() is done.
-  uint64_t count() const;
+  uint64_t count() const { return count_; }
   // Visits each match once, in any order, and pauses after a visit that has ended the budget.
   // Without statistics, words add nothing to the scores. REQUIRES: Match() is done.
   bool Visit(const TextStatistics* statistics, Budget& budget,
              absl::FunctionRef<void(const Hit&)> visit);
+
+ private:
+  struct VectorMatches {
+    DocSet docs;
+    absl::btree_map<DocId, float> distances;
+  };
+
+  Task ApplyScope();
+  // REQUIRES: the scope is applied, and the segment exists.
+  const Bitmap& InScope(size_t segment);
+  Task SumStatistics(TextStatistics* statistics);
+  Task FindMatches();
+  Task ApplyFilter();
+  // `allowed` is null for all documents.
+  Task SearchVectors(size_t query, const DocSet* allowed);
+  Task VisitMatches(const TextStatistics* statistics);
+  // Returns the matches that are left when the slice ends.
+  absl::Span<const ScoredDoc> VisitSome(size_t segment, absl::Span<const ScoredDoc> matches);
+
+  const Index& index_;
+  const Query& query_;
+  const Scope scope_;
+  const Plan plan_;
+
+  std::optional<DocSet> in_scope_;  // Absent if all documents are.
+  std::vector<VectorMatches> vector_matches_;
+  DocSet matches_;
+  uint64_t count_ = 0;
+  const absl::FunctionRef<void(const Hit&)>* visit_ = nullptr;  // Of the present slice.
+  Slices slices_;
 };
 
 }  // namespace slotmesh::node::search

@@ -1,0 +1,204 @@
+#include "node/search/indexes/index.h"
+
+#include <algorithm>
+
+namespace slotmesh::node::search {
+namespace {
+
+constexpr int64_t kNanosPerDocument = 500;
+constexpr int64_t kNanosPerByte = 10;
+
+}  // namespace
+
+Index::Index(std::shared_ptr<const Definition> definition)
+    : definition_(std::move(definition)),
+      reader_(*definition_),
+      analyzer_{StopWords(definition_->stop_words), Stemmer(definition_->language)} {
+  for (const Field& field : definition_->fields) {
+    const bool is_vector = field.type == FieldType::kVector;
+    vectors_.push_back(is_vector ? std::make_unique<VectorIndex>(field.vector) : nullptr);
+  }
+}
+
+Index::~Index() = default;
+
+bool Index::Covers(std::string_view key) const {
+  return std::ranges::any_of(definition_->prefixes,
+                             [&](const std::string& prefix) { return key.starts_with(prefix); });
+}
+
+std::optional<DocId> Index::Find(const HashedName& key) const {
+  return docs_by_key_[TableOf(key)].Find(key, [this](DocId doc) { return KeyOf(doc); });
+}
+
+bool Index::ReadContent(std::string_view key, const Entry* entry, UnixMillis now) {
+  constexpr size_t kShownKeyBytesMax = 1024;
+  if (entry == nullptr || entry->IsExpired(now) || !reader_.HasRightType(*entry)) return false;
+  const absl::Status status = reader_.Read(*entry, now);
+  if (status.ok()) return true;
+  ++failures_.failures;
+  failures_.last_error = ToStd(status.message());
+  failures_.last_error_key = key.substr(0, kShownKeyBytesMax);
+  return false;
+}
+
+void Index::Update(std::string_view key, int slot, const Entry* entry, UnixMillis now,
+                   Budget& budget) {
+  const HashedName name(key);
+  const std::optional<DocId> old = Find(name);
+  budget.Spend(kNanosPerDocument);
+  if (!ReadContent(key, entry, now)) {
+    if (old.has_value()) Remove(name, *old);
+    return;
+  }
+  const Content& content = reader_.content();
+  const auto is_current = [&](DocId doc) {
+    const Segment& segment = *segments_[SegmentOf(doc)];
+    const DocInfo& info = segment.InfoOf(LocalOf(doc));
+    return info.fingerprint == content.fingerprint && info.slot == slot && !segment.is_sparse();
+  };
+  const DocId doc = old.has_value() && is_current(*old) ? *old : Append(name, slot);
+  SetExpiry(doc, content.expiry);
+  if (doc != old) {
+    for (size_t i = 0; i < vectors_.size(); ++i) {
+      if (vectors_[i] != nullptr) vectors_[i]->Put(doc, content.fields[i].vectors, old);
+    }
+    if (old.has_value()) Unlist(name, *old);
+  }
+  budget.Spend(kNanosPerByte * content.bytes);
+}
+
+size_t Index::OpenSegment() {
+  if (!segments_.empty() && segments_[newest_] != nullptr && segments_[newest_]->is_open())
+    return newest_;
+  newest_ = std::find(segments_.begin(), segments_.end(), nullptr) - segments_.begin();
+  segments_.resize(std::max(segments_.size(), newest_ + 1));
+  segments_[newest_] = std::make_unique<Segment>(*definition_);
+  return newest_;
+}
+
+DocId Index::Append(const HashedName& key, int slot) {
+  const size_t number = OpenSegment();
+  const DocId doc =
+      MakeDocId(number, segments_[number]->Add(key.text, slot, reader_.content(), analyzer_));
+  docs_by_key_[TableOf(key)].Insert(key, doc);
+  if (docs_per_slot_[slot]++ == 0) used_slots_.Add(slot);
+  ++size_;
+  return doc;
+}
+
+void Index::Unlist(const HashedName& key, DocId doc) {
+  std::unique_ptr<Segment>& segment = segments_[SegmentOf(doc)];
+  const slots::Slot slot = segment->InfoOf(LocalOf(doc)).slot;
+  SetExpiry(doc, kNoExpiry);
+  docs_by_key_[TableOf(key)].Erase(key, doc);
+  if (--docs_per_slot_[slot] == 0) used_slots_.Remove(slot);
+  --size_;
+  segment->Remove(LocalOf(doc));
+  if (segment->live_count() == 0 && !segment->is_open()) retired_.push_back(std::move(segment));
+}
+
+void Index::Remove(const HashedName& key, DocId doc) {
+  for (const auto& vectors : vectors_) {
+    if (vectors != nullptr) vectors->Remove(doc);
+  }
+  Unlist(key, doc);
+}
+
+void Index::SetExpiry(DocId doc, UnixMillis expiry) {
+  Segment& segment = *segments_[SegmentOf(doc)];
+  const UnixMillis old = segment.InfoOf(LocalOf(doc)).expiry;
+  if (old == expiry) return;
+  if (old != kNoExpiry) expiries_.erase({old, doc});
+  if (expiry != kNoExpiry) expiries_.insert({expiry, doc});
+  segment.SetExpiry(LocalOf(doc), expiry);
+}
+
+std::optional<std::string> Index::NextExpired(UnixMillis now) const {
+  if (expiries_.empty() || expiries_.begin()->first >= now) return std::nullopt;
+  return std::string(KeyOf(expiries_.begin()->second));
+}
+
+// The sparsest segment returns its memory for the least work.
+std::optional<std::string> Index::NextToCompact() const {
+  const Segment* best = nullptr;
+  for (const auto& segment : segments_) {
+    if (segment == nullptr || !segment->is_sparse()) continue;
+    if (best == nullptr || segment->live_count() < best->live_count()) best = segment.get();
+  }
+  if (best == nullptr) return std::nullopt;
+  return std::string(best->KeyOf(best->live().Next(0)));
+}
+
+bool Index::RemoveSlots(const slots::SlotSet& slots, DocId* cursor, Budget& budget) {
+  if (!used_slots_.Intersects(slots)) return true;
+  while (SegmentOf(*cursor) < segments_.size()) {
+    const Segment* const segment = segments_[SegmentOf(*cursor)].get();
+    const size_t local = segment ? segment->live().Next(LocalOf(*cursor)) : kSegmentDocsMax;
+    *cursor = MakeDocId(SegmentOf(*cursor), local);
+    if (local == kSegmentDocsMax) continue;
+    const bool leaves = slots.Contains(segment->InfoOf(local).slot);
+    if (leaves) Remove(HashedName(KeyOf(*cursor)), *cursor);
+    ++*cursor;
+    if (!budget.Spend(leaves ? kNanosPerDocument : 5)) return false;
+  }
+  return true;
+}
+
+bool Index::FreeRetired(Budget& budget) {
+  while (!retired_.empty() && retired_.back()->Dismantle(budget)) retired_.pop_back();
+  return retired_.empty();
+}
+
+bool Index::Maintain(Budget& budget) {
+  return FreeRetired(budget) && std::ranges::all_of(vectors_, [&](const auto& vectors) {
+           return vectors == nullptr || vectors->Maintain(budget);
+         });
+}
+
+bool Index::Dismantle(Budget& budget) {
+  for (auto& segment : std::exchange(segments_, {})) {
+    if (segment != nullptr) retired_.push_back(std::move(segment));
+  }
+  while (!expiries_.empty()) {
+    expiries_.erase(std::prev(expiries_.end()));
+    if (!budget.Spend(20)) return false;
+  }
+  return FreeRetired(budget) && std::ranges::all_of(vectors_, [&](const auto& vectors) {
+           return vectors == nullptr || vectors->Dismantle(budget);
+         });
+}
+
+IndexFigures Index::Figures() const {
+  IndexFigures figures = failures_;
+  figures.documents = size_;
+  for (FieldId id = 0; id < vectors_.size(); ++id) {
+    if (vectors_[id] != nullptr) figures.unlinked_vectors += vectors_[id]->unlinked();
+    for (const auto& segment : segments_) {
+      if (segment == nullptr) continue;
+      const FieldIndex& field = segment->field(id);
+      figures.records +=
+          field.terms ? field.terms->occurrences() : field.numbers.ascending().size();
+      if (definition_->fields[id].type == FieldType::kText)
+        figures.terms += field.terms->terms().names().size();
+    }
+  }
+  return figures;
+}
+
+size_t Index::MemoryUsage() const {
+  constexpr size_t kBytesPerKey = 14;  // The mean of a NameTable, which is 44% to 88% full.
+  constexpr size_t kBytesPerExpiry = 20;
+  constexpr size_t kBytesPerSlot = 9;
+  size_t bytes = sizeof(*this) + size_ * kBytesPerKey + expiries_.size() * kBytesPerExpiry +
+                 docs_per_slot_.capacity() * kBytesPerSlot;
+  const auto add = [&bytes](const auto& parts) {
+    for (const auto& part : parts) bytes += part == nullptr ? 0 : part->MemoryUsage();
+  };
+  add(segments_);
+  add(retired_);
+  add(vectors_);
+  return bytes;
+}
+
+}  // namespace slotmesh::node::search

@@ -1,0 +1,93 @@
+// The inverted index of one TEXT or TAG field in one segment. A *term* is a folded word or tag.
+//
+// It only grows. Stems have no postings of their own, but list their terms, so each distinct word
+// is stemmed once. Phrases are checked against the documents' terms in order. Thread-compatible.
+#ifndef SLOTMESH_NODE_SEARCH_INDEXES_TERM_INDEX_H_
+#define SLOTMESH_NODE_SEARCH_INDEXES_TERM_INDEX_H_
+
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "absl/container/btree_set.h"
+#include "absl/container/inlined_vector.h"
+#include "absl/types/span.h"
+#include "node/search/indexes/budget.h"
+#include "node/search/indexes/doc_set.h"
+#include "node/search/indexes/names.h"
+#include "node/search/text/stemmer.h"
+
+namespace slotmesh::node::search {
+
+using TermId = uint32_t;
+using TermIds = absl::InlinedVector<TermId, 4>;
+// In a document's text, it separates the values of a JSON array.
+inline constexpr TermId kNoTerm = UINT32_MAX;
+
+class TermIndex {
+ public:
+  struct Alphabetical {
+    using is_transparent = void;
+    bool operator()(auto a, auto b) const { return TextOf(a) < TextOf(b); }
+    std::string_view TextOf(TermId term) const { return (*names)[term]; }
+    std::string_view TextOf(std::string_view text) const { return text; }
+
+    const NameList* names;
+  };
+  struct Text {
+    auto begin() const { return first; }
+    auto end() const { return first + size; }
+
+    std::deque<TermId>::const_iterator first;
+    uint32_t size;
+  };
+
+  TermIndex() = default;
+  TermIndex(const TermIndex&) = delete;
+  TermIndex& operator=(const TermIndex&) = delete;
+
+  const Dictionary& terms() const { return terms_; }
+  const absl::btree_set<TermId, Alphabetical>& alphabetical() const { return alphabetical_; }
+  // Appends the terms that have this stem and differ from it.
+  void FindInflections(const HashedName& stem, TermIds* terms) const;
+  // Ascending, with a document once for each occurrence of the term.
+  absl::Span<const LocalId> PostingsOf(TermId term) const { return postings_[term]; }
+  // REQUIRES: a TEXT field.
+  Text TextOf(LocalId doc) const {
+    return {texts_.begin() + text_starts_[doc], text_starts_[doc + 1] - text_starts_[doc]};
+  }
+  size_t occurrences() const { return occurrences_; }
+  size_t MemoryUsage() const;
+
+  // `stemmer` is null if the field has no stems.
+  TermId FindOrAdd(const HashedName& term, Stemmer* stemmer);
+  void AddOccurrence(TermId term, LocalId doc);
+  void AppendToText(TermId term) { texts_.push_back(term); }
+  // A TEXT field needs this after each document of the segment.
+  void EndText() { text_starts_.push_back(texts_.size()); }
+
+  // Frees the many small allocations. Only this, MemoryUsage() and the destructor may follow.
+  bool Dismantle(Budget& budget);
+
+ private:
+  static constexpr size_t kInlinePostings = 8;
+
+  Dictionary terms_;
+  absl::btree_set<TermId, Alphabetical> alphabetical_{Alphabetical{&terms_.names()}};
+  std::deque<absl::InlinedVector<LocalId, kInlinePostings>> postings_;
+  size_t posting_bytes_ = 0;
+  size_t occurrences_ = 0;
+
+  Dictionary stems_;
+  std::vector<TermId> first_of_stem_;
+  std::vector<TermId> next_of_same_stem_;  // By term. kNoTerm ends the list.
+
+  std::deque<TermId> texts_;
+  std::vector<uint32_t> text_starts_ = {0};
+};
+
+}  // namespace slotmesh::node::search
+
+#endif  // SLOTMESH_NODE_SEARCH_INDEXES_TERM_INDEX_H_

@@ -1,0 +1,14 @@
+# Finds and scores the documents that match a query.
+load("//bazel:folder.bzl", "cc_folder")
+
+cc_folder(
+    name = "matching",
+    deps = [
+        "//node/data",
+        "//node/search/indexes",
+        "//node/search/parser",
+        "//node/search/text",
+        "//slots",
+        "@absl",
+    ],
+)

@@ -1,0 +1,60 @@
+#include "node/search/matching/terms.h"
+
+#include "node/search/text/similarity.h"
+
+namespace slotmesh::node::search {
+namespace {
+
+// The text with which all matches of the pattern begin.
+std::string_view FixedStart(const Pattern& pattern) {
+  const std::string_view text = pattern.text;
+  if (pattern.form == Pattern::Form::kWildcard) return text.substr(0, text.find_first_of("*?\\"));
+  return pattern.form == Pattern::Form::kPrefix ? text : "";
+}
+
+bool Fits(const Pattern& pattern, std::string_view term) {
+  switch (pattern.form) {
+    case Pattern::Form::kPrefix:
+      return term.starts_with(pattern.text);
+    case Pattern::Form::kSuffix:
+      return term.ends_with(pattern.text);
+    case Pattern::Form::kInfix:
+      return term.find(pattern.text) != std::string_view::npos;
+    case Pattern::Form::kWildcard:
+      return MatchesWildcard(pattern.text, term);
+    case Pattern::Form::kFuzzy:
+      return IsWithinEdits(pattern.text, term, pattern.edits);
+    case Pattern::Form::kExact:
+      break;
+  }
+  return term == pattern.text;
+}
+
+}  // namespace
+
+Task FindTerms(Slices& slices, const TermIndex& index, const TermGroup& group, TermIds* terms) {
+  const Pattern& pattern = group.pattern;
+  if (group.means_inflections) {
+    index.FindInflections(HashedName(pattern.text), terms);
+  } else if (pattern.form == Pattern::Form::kExact) {
+    if (const auto term = index.terms().Find(HashedName(pattern.text))) terms->push_back(*term);
+  } else {
+    const std::string_view start = FixedStart(pattern);
+    const auto& sorted = index.alphabetical();
+    for (auto term = sorted.lower_bound(start); term != sorted.end(); ++term) {
+      const std::string_view text = index.terms().names()[*term];
+      if (!text.starts_with(start)) break;
+      if (Fits(pattern, text)) terms->push_back(*term);
+      co_await slices.Spend(20 + text.size() * pattern.text.size());
+    }
+  }
+  co_await slices.Spend(50);
+}
+
+Task AddDocuments(Slices& slices, const Segment& segment, const TermGroup& group, Bitmap* docs) {
+  return VisitPostings(slices, segment, group, [docs](FieldId, absl::Span<const LocalId> postings) {
+    for (const LocalId doc : postings) docs->Add(doc);
+  });
+}
+
+}  // namespace slotmesh::node::search

@@ -1,0 +1,38 @@
+// Finds the terms of a group in a segment, and their documents. Each task borrows its arguments.
+#ifndef SLOTMESH_NODE_SEARCH_MATCHING_TERMS_H_
+#define SLOTMESH_NODE_SEARCH_MATCHING_TERMS_H_
+
+#include "node/search/indexes/segment.h"
+#include "node/search/matching/plan.h"
+#include "node/search/matching/task.h"
+
+namespace slotmesh::node::search {
+
+// Appends to *terms. A pattern expands to all its terms, so results do not depend on the shards.
+Task FindTerms(Slices& slices, const TermIndex& index, const TermGroup& group, TermIds* terms);
+
+// Calls visit(FieldId, absl::Span<const LocalId>) for the postings of each term in each field.
+template <typename Visit>
+Task VisitPostings(Slices& slices, const Segment& segment, const TermGroup& group, Visit visit) {
+  constexpr size_t kPostingsPerStep = 16384;
+  for (const FieldId field : group.fields) {
+    const TermIndex& index = *segment.field(field).terms;
+    TermIds terms;
+    co_await FindTerms(slices, index, group, &terms);
+    for (const TermId term : terms) {
+      for (size_t i = 0; i < index.PostingsOf(term).size(); i += kPostingsPerStep) {
+        const absl::Span<const LocalId> postings =
+            index.PostingsOf(term).subspan(i, kPostingsPerStep);
+        visit(field, postings);
+        co_await slices.Spend(50 + 2 * postings.size());
+      }
+    }
+  }
+}
+
+// Adds the documents that have a term of the group, including removed ones.
+Task AddDocuments(Slices& slices, const Segment& segment, const TermGroup& group, Bitmap* docs);
+
+}  // namespace slotmesh::node::search
+
+#endif  // SLOTMESH_NODE_SEARCH_MATCHING_TERMS_H_
