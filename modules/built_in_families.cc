@@ -46,6 +46,8 @@ std::string_view ObstacleToWithdrawal(const node::Engine& engine,
       return "of which rename-command names a command. Use ACL rules instead";
     }
   }
+  if (family.has_indexes && family.has_indexes()) return "which has indexes. Drop them first";
+  if (family.types.empty()) return {};
   if (engine.role->StagesMoves()) return "whose values a slot move may bring. Retry after the move";
   if (HasValueOf(engine.keyspace, family.types)) {
     return "which has values. Add loadmodule to the configuration, and restart the node";
@@ -80,9 +82,10 @@ std::vector<std::string_view> BuiltInFamilies::OfferedNames() const {
 
 absl::Status BuiltInFamilies::Offer(const Family& family) {
   for (const absl::Span<const node::CommandSpec> rows : family.commands) {
-    RETURN_IF_ERROR(engine_.registry.AddFamily(rows, nullptr));
+    RETURN_IF_ERROR(engine_.registry.AddFamily(rows, family.state));
   }
   offered_types_.insert(offered_types_.end(), family.types.begin(), family.types.end());
+  if (family.on_offer) family.on_offer(true);
   return absl::OkStatus();
 }
 
@@ -94,6 +97,7 @@ absl::Status BuiltInFamilies::Withdraw(const Family& family) {
   for (const std::string_view name : CommandNamesOf(family))
     engine_.registry.Remove(*engine_.registry.Find(name));
   for (const node::ExtensionType* type : family.types) std::erase(offered_types_, type);
+  if (family.on_offer) family.on_offer(false);
   return absl::OkStatus();
 }
 

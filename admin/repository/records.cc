@@ -100,6 +100,7 @@ void Fields(Visit& visit, ClusterRecord& x) {
   visit("settings", x.settings);
   visit("namespaces", x.namespaces);
   visit("required_modules", x.required_modules, /*may_lack=*/true);
+  visit("indexes", x.indexes, /*may_lack=*/true);
 }
 
 template <typename Visit>

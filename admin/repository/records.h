@@ -79,13 +79,15 @@ struct RequiredModule {
   friend bool operator==(const RequiredModule&, const RequiredModule&) = default;
 };
 
-// The users and settings of a cluster.
+// The users, settings and search indexes of a cluster.
 struct ClusterRecord {
   std::map<std::string, std::string> users;  // Their rules, with the hashes of their passwords.
   std::vector<std::string> deleted_users;
   std::map<std::string, std::string> settings;
   std::vector<slots::UserNamespace> namespaces;
   std::vector<RequiredModule> required_modules;
+  // Of EncodeIndex(). The files of a standalone node have its indexes instead.
+  std::vector<std::string> indexes;
 
   friend bool operator==(const ClusterRecord&, const ClusterRecord&) = default;
 };

@@ -16,7 +16,7 @@ struct SharedEdit {
     kImportUsers,   // `value` is the text of an ACL file, and `name` names it in errors.
     kSetSetting,    // To `value`.
     kResetSetting,  // Each node returns to its own value.
-    kClear,         // Removes everything.
+    kClear,         // Removes everything but search indexes.
     // The steps of a rotation to the secret `value` (node/cluster/link/rotated_secret.h).
     kAcceptSecret,  // An empty `value` continues the running rotation, or draws a new secret.
     kProveSecret,
@@ -42,6 +42,7 @@ struct SharedOutcome {
   std::string user_rules = {};  // Without passwords.
   uint32_t user_passwords = 0;
   bool created_user = false;
+  bool repeated = false;  // Another node has just made the same edit of indexes.
 };
 
 }  // namespace slotmesh::node

@@ -5,6 +5,7 @@
 #ifndef SLOTMESH_NODE_ENGINE_EXTENSION_FAMILY_H_
 #define SLOTMESH_NODE_ENGINE_EXTENSION_FAMILY_H_
 
+#include <functional>
 #include <string_view>
 #include <vector>
 
@@ -19,9 +20,13 @@ struct ExtensionFamily {
   std::string_view module;  // The name in MODULE LIST.
   bool Config::*enabled = nullptr;
   ExtensionTypes types;
-  std::vector<absl::Span<const CommandSpec>> commands;  // Their handlers have no family state.
+  std::vector<absl::Span<const CommandSpec>> commands;
   Acl categories = Acl::kNone;
   std::vector<std::string_view> directives;
+  void* state = nullptr;  // For the handlers. Borrowed.
+  // Both may be null. The first returns true while the family stores something besides values.
+  std::function<bool()> has_indexes = nullptr;
+  std::function<void(bool offered)> on_offer = nullptr;
 };
 
 }  // namespace slotmesh::node

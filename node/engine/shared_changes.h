@@ -1,4 +1,5 @@
-// How commands change the users and settings of the whole cluster (cluster-wide-changes).
+// How commands change the cluster's search indexes, and its users and settings
+// (cluster-wide-changes).
 //
 // Implemented in node/cluster/shared/. Engine thread only.
 #ifndef SLOTMESH_NODE_ENGINE_SHARED_CHANGES_H_
@@ -10,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "node/config/shared_edit.h"
 #include "node/engine/command_context.h"
+#include "node/keyspace/index_records.h"
 
 namespace slotmesh::node {
 
@@ -23,6 +25,8 @@ class SharedChanges {
   // have had their time. That may be within this call. After UNAVAILABLE, the change may still
   // happen if the message says so.
   virtual void Submit(std::vector<SharedEdit> edits, Done done) = 0;
+  // The same for the search indexes of a database of the keyspace.
+  virtual void EditIndexes(int database, IndexEdit edit, Done done) = 0;
 };
 
 // True if the running command is to change the cluster. `changes` is null outside cluster mode. A

@@ -64,6 +64,7 @@ HashedKey Keyspace::Hash(std::string_view key, int slot) const {
 
 void Keyspace::Flush() {
   for (const int index : indexes()) database(index).Flush();
+  if (!cluster()) index_records_.Clear();
 }
 
 void Keyspace::LeaveToSystem() {

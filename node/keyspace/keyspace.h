@@ -20,6 +20,7 @@
 
 #include "node/keyspace/database.h"
 #include "node/keyspace/hashed_key.h"
+#include "node/keyspace/index_records.h"
 #include "node/keyspace/observer.h"
 #include "node/keyspace/shared_state.h"
 #include "slots/whole_slots.h"
@@ -97,7 +98,11 @@ class Keyspace {
   // key.
   HashedKey Hash(std::string_view key, int slot = 0) const;
 
-  // Removes the keys of all databases, the whole ones too. Records stay.
+  IndexRecords& index_records() { return index_records_; }
+  const IndexRecords& index_records() const { return index_records_; }
+
+  // Removes the keys of all databases, the whole ones too. Their records stay. Outside cluster
+  // mode, it also removes the search indexes.
   void Flush();
   // The process ends: the system takes all entries back at once, which one by one takes a second
   // per ten million. Nothing but destruction may follow.
@@ -171,6 +176,7 @@ class Keyspace {
   std::vector<std::unique_ptr<Database>> databases_;  // The ordinary ones.
   std::vector<std::unique_ptr<Database>> whole_;      // By slot, up to the highest one in use.
   std::unique_ptr<Database> absent_;
+  IndexRecords index_records_;
 };
 
 }  // namespace slotmesh::node

@@ -157,6 +157,7 @@ backup::ClusterRecord MemberBackups::Record() const {
     if (kind == ConfigKind::kUser) record.users[name] = shared->value;
     if (kind == ConfigKind::kDeletedUser) record.deleted_users.push_back(name);
     if (kind == ConfigKind::kSetting) record.settings[name] = shared->value;
+    if (kind == ConfigKind::kIndex) record.indexes.push_back(shared->value);
   }
   for (const ledger::ModuleVersion& module : state_.picture().decided->required_modules)
     record.required_modules.push_back({module.name, module.version});

@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "node/engine/flush.h"
 #include "node/engine/server_observer.h"
+#include "node/persist/index_notes.h"
 #include "node/persist/output_file.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/errors.h"
@@ -42,6 +43,8 @@ RdbNotes AofFiles::Notes() const {
       .functions = env_.functions.Texts(),
       .unix_seconds = env_.engine.config.aof_timestamp_enabled ? env_.engine.now_ms / 1000 : 0};
   AppendRecordNotes(env_.engine.keyspace, &notes.aux);
+  // A cluster does not journal the later changes of its indexes.
+  if (!env_.engine.keyspace.cluster()) AppendIndexNotes(env_.engine.keyspace, &notes.aux);
   return notes;
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "node/codec/rdb_header.h"
+#include "node/persist/index_notes.h"
 #include "node/persist/whole_databases.h"
 #include "slots/base/strings.h"
 
@@ -173,6 +174,7 @@ absl::StatusOr<bool> AofLoader::StepBase(size_t bytes) {
   if (!*done) return false;
   const absl::Status functions = functions_.Load(rdb_->loaded().functions, /*replace=*/true);
   if (!functions.ok()) return functions;
+  RestoreIndexNotes(rdb_->loaded().aux, engine_.keyspace, options_.warn);
   for (const auto& [name, slots] : rdb_->loaded().imports) {
     if (options_.slot_commands != nullptr) options_.slot_commands->NoteImport(name, slots);
   }

@@ -1,12 +1,15 @@
 #include "node/persist/command_file_writer.h"
 
+#include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "node/codec/crc64.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/persist/element_commands.h"
+#include "node/persist/index_notes.h"
 #include "node/resp/request_text.h"
 #include "slots/base/check.h"
 
@@ -31,6 +34,14 @@ void CommandFileWriter::ModuleCommand(Args words) {
 void CommandFileWriter::Begin(const RdbNotes& notes) {
   if (notes.unix_seconds != 0) absl::StrAppend(&chunk_.bytes, "#TS:", notes.unix_seconds, "\r\n");
   for (const std::string& code : notes.functions) Command({"FUNCTION", "LOAD", code});
+  for (const auto& [note, bytes] : notes.aux) {
+    const std::optional<StoredIndex> index = note == kIndexNote ? DecodeIndex(bytes) : std::nullopt;
+    if (!index.has_value()) continue;
+    database_ = index->database;
+    Command({"SELECT", absl::StrCat(database_)});
+    for (const std::vector<std::string>& words : IndexCommands(index->record))
+      AppendRequest(chunk_.bytes, std::vector<std::string_view>(words.begin(), words.end()));
+  }
 }
 
 void CommandFileWriter::WriteValue(const node::Entry& entry) {

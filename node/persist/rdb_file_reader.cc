@@ -7,6 +7,8 @@
 #include "node/codec/key_metadata.h"
 #include "node/codec/rdb_format.h"
 #include "node/codec/rdb_header.h"
+#include "node/codec/type_id.h"
+#include "node/persist/index_notes.h"
 #include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
 #include "node/types/load_value.h"
@@ -127,11 +129,20 @@ bool RdbFileReader::HashTemplate() {
 }
 
 bool RdbFileReader::ModuleAux() {
-  if (options_.type_settings.module_values == nullptr) {
+  ModuleValues* const modules = options_.type_settings.module_values;
+  uint64_t id = 0;
+  const std::string type = RdbReader(reader_).Length(&id) ? TypeId::NameOf(id) : "";
+  if (IsSearchModuleType(type) && (modules == nullptr || !modules->HasType(type))) {
+    if (!Skip(1)) return false;
+    const absl::Status skipped = SkipMetadataItems(reader_);
+    if (skipped.ok()) handler_.OnSkippedIndexes(type);
+    return skipped.ok() || Refuse(skipped);
+  }
+  if (modules == nullptr) {
     return Refuse(absl::UnimplementedError("the file has data of a module that is not loaded"));
   }
   if (!BeforeModuleData()) return false;
-  const absl::Status status = options_.type_settings.module_values->LoadAux(reader_);
+  const absl::Status status = modules->LoadAux(reader_);
   return status.ok() || Refuse(status);
 }
 

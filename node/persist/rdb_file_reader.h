@@ -57,6 +57,8 @@ class RdbFileReader {
     virtual void OnCorrected(std::string_view key, std::string_view fault) = 0;
     // A module is about to read its data, and may look at all entries that came before.
     virtual absl::Status BeforeModuleData() { return absl::OkStatus(); }
+    // The reader has skipped the indexes of a search module that is not loaded.
+    virtual void OnSkippedIndexes(std::string_view /*type*/) {}
     // May return an object that stands for the value with which `bytes` begin, and set *size to
     // that value's length. The reader then skips the value, and gives its entry the object.
     virtual Object* StandIn(RdbType /*form*/, std::string_view /*bytes*/, size_t* /*size*/) {

@@ -8,6 +8,7 @@
 #include "node/engine/flush.h"
 #include "node/engine/server_observer.h"
 #include "node/engine/shard_role.h"
+#include "node/persist/index_notes.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/errors.h"
 #include "slots/base/strings.h"
@@ -38,6 +39,7 @@ RdbNotes RdbFiles::Notes() const {
     for (auto& note : env_.origin()) notes.aux.push_back(std::move(note));
   }
   AppendRecordNotes(env_.engine.keyspace, &notes.aux);
+  AppendIndexNotes(env_.engine.keyspace, &notes.aux);
   notes.functions = env_.functions.Texts();
   return notes;
 }
@@ -175,6 +177,8 @@ absl::Status RdbFiles::EndLoading() {
 
 void RdbFiles::NoteLoaded(const RdbLoaded& loaded, int64_t begin_ns) {
   loaded_notes_ = loaded.aux;
+  RestoreIndexNotes(loaded.aux, env_.engine.keyspace,
+                    [this](const std::string& line) { env_.log.Warning(line); });
   for (const auto& [name, slots] : loaded.imports) {
     if (env_.slot_commands != nullptr) env_.slot_commands->NoteImport(name, slots);
   }

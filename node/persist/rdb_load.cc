@@ -6,6 +6,7 @@
 
 #include "node/data/prefetch.h"
 #include "node/keyspace/access_clock.h"
+#include "node/persist/index_notes.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/numbers.h"
 #include "slots/base/strings.h"
@@ -45,6 +46,10 @@ absl::Status RdbLoader::OnEntry(const RdbEntryNotes& notes, Entry* entry) {
 
 void RdbLoader::OnCorrected(std::string_view key, std::string_view fault) {
   if (options_.warn) options_.warn(StrCat("Corrected the key ", ShownKey(key), ": ", fault));
+}
+
+void RdbLoader::OnSkippedIndexes(std::string_view type) {
+  if (options_.warn) options_.warn(WarningOfSkippedIndexes(type));
 }
 
 void RdbLoader::OnEmpty(std::string_view key) {

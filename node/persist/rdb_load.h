@@ -39,7 +39,7 @@ struct RdbLoadOptions {
   std::function<void(int database, std::string_view key)> on_key = nullptr;
   // Told of the first keys (kEmptyToldMax) that are left out because their value holds nothing.
   std::function<void(std::string_view key)> on_empty = nullptr;
-  // Receives a line for the log for each value that was corrected. May be null.
+  // Receives a line for the log for whatever was corrected or skipped. May be null.
   std::function<void(const std::string& line)> warn = nullptr;
 };
 
@@ -91,6 +91,7 @@ class RdbLoader final : private RdbFileReader::Handler {
   absl::Status OnEntry(const RdbEntryNotes& notes, Entry* entry) override;
   void OnEmpty(std::string_view key) override;
   void OnCorrected(std::string_view key, std::string_view fault) override;
+  void OnSkippedIndexes(std::string_view type) override;
   absl::Status BeforeModuleData() override { return KeepAll(); }
   // An entry on its way into the keyspace: its place is fetched into the cache meanwhile.
   struct Waiting {

@@ -28,7 +28,7 @@ using DatabaseNumbers = std::map<int, int>;
 
 // What a file holds besides the keys.
 struct RdbNotes {
-  std::vector<std::pair<std::string, std::string>> aux;  // Only RDB has them.
+  std::vector<std::pair<std::string, std::string>> aux;  // Commands keep only search indexes.
   std::vector<std::string> functions;                    // Code of each library.
   int64_t unix_seconds = 0;                              // Only commands have it; 0: they don't.
 };

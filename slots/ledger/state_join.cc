@@ -124,7 +124,7 @@ Verdict Apply(View& view, const LogSealed& change) {
     return Refuse(Refusal::kConflict,
                   "a cluster with shared users or settings, or with required modules, cannot be "
                   "joined into another: run 'slotmesh config clear' or 'slotmesh modules release' "
-                  "there");
+                  "there, and drop its search indexes");
   }
   if (view.members.size() > 1 && change.owns_keys) {
     return Refuse(Refusal::kConflict, "a cluster of ", view.members.size(),

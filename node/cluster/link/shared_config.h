@@ -1,4 +1,4 @@
-// The shared configuration: the users, settings and rotated secrets that hold for all members.
+// The shared configuration: the users, settings, rotated secrets and search indexes of a cluster.
 //
 // It is a set of records. A change names the state that it applies to, and the digest of the
 // encoded change names the next state. The ledger holds only that digest. A random salt keeps
@@ -30,6 +30,7 @@ enum class ConfigKind : uint8_t {
   kDeletedUser = 2,  // No value. It hides a user of that name in the nodes' files.
   kSetting = 3,      // The value is as CONFIG GET shows it.
   kSecret = 4,       // See rotated_secret.h.
+  kIndex = 5,        // See node/cluster/shared/shared_indexes.h.
 };
 
 struct ConfigKey {

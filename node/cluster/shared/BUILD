@@ -12,6 +12,8 @@ cc_folder(
         "//node/commands/acl",
         "//node/config",
         "//node/engine",
+        "//node/keyspace",
+        "//node/persist",
         "//node/resp",
         "//node/stats",
         "//node/threads",

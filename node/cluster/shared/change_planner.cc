@@ -14,6 +14,7 @@
 #include "node/cluster/shared/lockout.h"
 #include "node/cluster/shared/secret_steps.h"
 #include "node/cluster/shared/user_record.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -210,12 +211,19 @@ absl::Status ChangePlanner::Clear() {
         "this node would return to a retired secret: put the current one into cluster-secret on "
         "every node, and restart them first");
   }
-  planned_.clears = true;
+  const bool has_indexes = !input_.stored.OfKind(ConfigKind::kIndex).empty();
+  planned_.clears = !has_indexes || !input_.is_current;
+  if (has_indexes) {
+    planned_.outcome.notes.emplace_back(
+        planned_.clears
+            ? "The search indexes are dropped too, because this node lacks their latest state."
+            : "The search indexes remain. FT.DROPINDEX removes them.");
+  }
   if (!input_.is_current) return absl::OkStatus();
   for (const auto& record : input_.stored.records()) {
     const auto& [kind, name] = record->key;
     if (kind == ConfigKind::kUser || kind == ConfigKind::kDeletedUser) draft_.ResetUser(name);
-    if (kind == ConfigKind::kSetting) draft_.Erase(kind, name);
+    if (kind != ConfigKind::kIndex) draft_.Erase(kind, name);
   }
   if (!HasOnlySharedPassword(access_)) return absl::OkStatus();
   return absl::FailedPreconditionError(
@@ -274,16 +282,19 @@ absl::StatusOr<PlannedChange> ChangePlanner::Finish() {
   if (!draft_.touched_users().empty()) ForgetOldDeletions();
   NoteHiddenUsers();
   planned_.change = draft_.ToChange();
-  const size_t bytes = input_.stored.With(planned_.change, {}).bytes();
-  if (std::max(bytes, Encode(planned_.change).size()) > kSharedConfigBytesMax) {
-    return absl::ResourceExhaustedError(
-        StrCat("The cluster's users and settings would take more than ",
-               kSharedConfigBytesMax >> 20, " MiB"));
-  }
+  RETURN_IF_ERROR(CheckConfigSize(input_.stored, planned_.change));
   return std::move(planned_);
 }
 
 }  // namespace
+
+absl::Status CheckConfigSize(const SharedConfig& stored, const ConfigChange& change) {
+  if (std::max(stored.With(change, {}).bytes(), Encode(change).size()) <= kSharedConfigBytesMax)
+    return absl::OkStatus();
+  return absl::ResourceExhaustedError(
+      StrCat("The cluster's indexes, users and settings would take more than ",
+             kSharedConfigBytesMax >> 20, " MiB"));
+}
 
 absl::StatusOr<PlannedChange> PlanChange(const PlanningInput& input,
                                          std::span<const SharedEdit> edits) {

@@ -37,6 +37,9 @@ struct PlannedChange {
   SharedOutcome outcome;
 };
 
+// RESOURCE_EXHAUSTED if the change or its result exceeds kSharedConfigBytesMax.
+absl::Status CheckConfigSize(const SharedConfig& stored, const ConfigChange& change);
+
 // An error's message is for the operator or the client who sent the edits.
 absl::StatusOr<PlannedChange> PlanChange(const PlanningInput& input,
                                          std::span<const SharedEdit> edits);

@@ -88,7 +88,8 @@ void ConfigFollower::EndProvisionalLogins(const AclUser& next) {
 
 void ConfigFollower::ApplyDifference(std::shared_ptr<const SharedConfig> next) {
   const std::shared_ptr<const SharedConfig> before = std::exchange(applied_, std::move(next));
-  const std::vector<ConfigKey> keys = DifferingKeys(before->records(), applied_->records());
+  std::vector<ConfigKey> keys = DifferingKeys(before->records(), applied_->records());
+  std::erase_if(keys, [](const ConfigKey& key) { return key.kind == ConfigKind::kIndex; });
   if (keys.empty()) return;
   last_changed_ = keys;
   const bool one = DescribeRecord(keys.front()) == DescribeRecord(keys.back());

@@ -7,6 +7,7 @@
 #include "node/cluster/link/decision_status.h"
 #include "node/cluster/link/rotated_secret.h"
 #include "node/engine/single_port.h"
+#include "node/types/extension_type.h"
 #include "slots/base/strings.h"
 #include "slots/ledger/required_modules.h"
 
@@ -15,6 +16,7 @@ namespace {
 
 constexpr int64_t kReportRetryMillis = 500;
 constexpr int64_t kInspectFilesMillis = 2000;
+constexpr int64_t kEraseOrphansMillis = 1000;
 
 bool HasReplicas(const slots::SlotMap& map) {
   return std::ranges::any_of(map.data().shards,
@@ -26,11 +28,13 @@ bool HasReplicas(const slots::SlotMap& map) {
 MemberConfig::MemberConfig(Dependencies dependencies)
     : deps_(std::move(dependencies)),
       follower_(deps_.engine, deps_.settings, deps_.log),
+      indexes_(deps_.engine.keyspace.index_records()),
       poll_(deps_.state, deps_.nodes, follower_, deps_.engine.clock) {}
 
 void MemberConfig::Start(bool has_current_aof) {
   files_.emplace(deps_.settings, deps_.engine.access.environment());
   follower_.Start(deps_.state.picture().config, has_current_aof);
+  indexes_.Follow(deps_.state.picture(), deps_.engine.clock.MonotonicNanos());
 }
 
 void MemberConfig::OnLoaded() {
@@ -46,6 +50,9 @@ void MemberConfig::Step() {
                                        .has_map = deps_.state.self() != nullptr,
                                        .formed = deps_.engine.single_port->IsInFormedCluster(),
                                        .now_ns = now_ns}));
+  // Before Start(), an index would keep a search module from loading.
+  if (files_.has_value()) indexes_.Follow(deps_.state.picture(), now_ns);
+  EraseOrphanedIndexes(now_ns);
   InspectFiles(now_ns);
   FollowModules();
   while (!proposing_ && !waiting_.empty() && ProposeFirst()) {
@@ -121,10 +128,28 @@ absl::Status MemberConfig::CheckProtocol() const {
       "modules. Upgrade all members first. slotmesh nodes shows their versions");
 }
 
+void MemberConfig::EraseOrphanedIndexes(int64_t now_ns) {
+  const bool leads = deps_.state.picture().leader == deps_.state.self_id();
+  if (!indexes_.has_orphans() || !leads || !waiting_.empty() || now_ns < erase_orphans_at_ns_)
+    return;
+  erase_orphans_at_ns_ = now_ns + kEraseOrphansMillis * kNanosPerMilli;
+  waiting_.push_back({.done = [](const absl::StatusOr<SharedOutcome>&) {},
+                      .index_edit = [](DatabaseIndexes&) { return absl::OkStatus(); }});
+}
+
 void MemberConfig::Submit(std::vector<SharedEdit> edits, Done done) {
+  Enqueue({std::move(edits), std::move(done)});
+}
+
+void MemberConfig::EditIndexes(int database, IndexEdit edit, Done done) {
+  Enqueue({.done = std::move(done), .database = database, .index_edit = std::move(edit)});
+}
+
+void MemberConfig::Enqueue(Waiting change) {
   if (waiting_.size() >= kWaitingMax)
-    return done(absl::ResourceExhaustedError("Too many changes of users and settings are waiting"));
-  waiting_.push_back({std::move(edits), std::move(done)});
+    return change.done(absl::ResourceExhaustedError(
+        "Too many changes of indexes, users and settings are waiting"));
+  waiting_.push_back(std::move(change));
   // Applying a change may close the caller's connection, which must not happen within its command.
   if (deps_.engine.running.client == nullptr) return Step();
   const bool current = deps_.state.picture().config.stored.get() == &follower_.applied();
@@ -156,6 +181,19 @@ absl::StatusOr<PlannedChange> MemberConfig::Plan(const std::vector<SharedEdit>& 
   return PlanChange(input, edits);
 }
 
+absl::StatusOr<PlannedChange> MemberConfig::PlanFirst(bool is_current) {
+  const Waiting& first = waiting_.front();
+  if (first.index_edit == nullptr) return Plan(first.edits, is_current);
+  const ClusterPicture& picture = deps_.state.picture();
+  indexes_.Follow(picture, deps_.engine.clock.MonotonicNanos());
+  absl::StatusOr<PlannedChange> planned = indexes_.Plan(first.database, first.index_edit);
+  const bool writes = planned.ok() && !planned->change.written.empty();
+  if (!writes || picture.protocol >= kExtensionTypesProtocol) return planned;
+  return absl::FailedPreconditionError(
+      "A member runs an older version of slotmesh, which cannot search. Upgrade or remove it "
+      "first");
+}
+
 bool MemberConfig::ProposeFirst() {
   Waiting& first = waiting_.front();
   const ClusterPicture& picture = deps_.state.picture();
@@ -163,7 +201,10 @@ bool MemberConfig::ProposeFirst() {
   const int64_t now_ns = deps_.engine.clock.MonotonicNanos();
   if (first.give_up_ns == 0) first.give_up_ns = now_ns + kGiveUpMillis * kNanosPerMilli;
   // Clearing is the way out if no member has the decided state any more.
-  const bool clears = first.edits.size() == 1 && first.edits[0].kind == SharedEdit::Kind::kClear;
+  // That drops the indexes too, so a node that has some first gets time to catch up.
+  const bool clears = first.edits.size() == 1 && first.edits[0].kind == SharedEdit::Kind::kClear &&
+                      (config.stored->OfKind(ConfigKind::kIndex).empty() ||
+                       first.give_up_ns - now_ns < kGiveUpMillis / 2 * kNanosPerMilli);
   const bool current =
       !config.behind && (config.inherited || config.stored->digest() == config.decided);
   absl::Status status = CheckProtocol();
@@ -176,7 +217,7 @@ bool MemberConfig::ProposeFirst() {
         "settings. Try again");
   }
   if (status.ok() && !current && !clears) return false;
-  absl::StatusOr<PlannedChange> planned = status.ok() ? Plan(first.edits, current) : status;
+  absl::StatusOr<PlannedChange> planned = status.ok() ? PlanFirst(current) : status;
   if (!planned.ok()) {
     FailFirst(planned.status());
     return true;
@@ -195,6 +236,10 @@ void MemberConfig::OnDecided(const absl::Status& status, const ledger::ConfigDig
                              uint64_t changed_ms, SharedOutcome outcome) {
   proposing_ = false;
   if (status.ok()) {
+    if (const Waiting& own = waiting_.front(); own.index_edit != nullptr) {
+      indexes_.Follow(deps_.state.picture(), deps_.engine.clock.MonotonicNanos());
+      indexes_.TakeRepetition(own.database, own.index_edit);
+    }
     Done done = std::move(waiting_.front().done);
     waiting_.pop_front();
     Step();
@@ -203,7 +248,7 @@ void MemberConfig::OnDecided(const absl::Status& status, const ledger::ConfigDig
                          if (!confirmed.pending.empty()) {
                            deps_.log.Warning(
                                StrCat("These members have not confirmed a change of the "
-                                      "cluster's users or settings yet: ",
+                                      "cluster's indexes, users or settings yet: ",
                                       absl::StrJoin(confirmed.pending, ", ")));
                          }
                          done(confirmed);

@@ -18,6 +18,7 @@
 #include "node/cluster/shared/file_conflicts.h"
 #include "node/cluster/shared/login_gate.h"
 #include "node/cluster/shared/own_files.h"
+#include "node/cluster/shared/shared_indexes.h"
 #include "node/engine/shared_changes.h"
 
 namespace slotmesh::node {
@@ -48,6 +49,7 @@ class MemberConfig : public SharedChanges {
   void Step();
 
   void Submit(std::vector<SharedEdit> edits, Done done) override;
+  void EditIndexes(int database, IndexEdit edit, Done done) override;
   // Plans the edits on the state that this node has, and proposes nothing.
   absl::StatusOr<PlannedChange> Plan(const std::vector<SharedEdit>& edits, bool is_current) const;
   // Calls `done` when the live members have the map and what is shared, or have had their time.
@@ -69,12 +71,17 @@ class MemberConfig : public SharedChanges {
   struct Waiting {
     std::vector<SharedEdit> edits;
     Done done;
-    int64_t give_up_ns = 0;  // 0 until the change is first in line.
+    int database = 0;
+    IndexEdit index_edit = nullptr;  // In place of `edits`.
+    int64_t give_up_ns = 0;          // 0 until the change is first in line.
   };
 
   // Updates file_conflicts(), and logs new ones.
   void InspectFiles(int64_t now_ns);
   void FollowModules();
+  void EraseOrphanedIndexes(int64_t now_ns);
+  void Enqueue(Waiting change);
+  absl::StatusOr<PlannedChange> PlanFirst(bool is_current);
   // Returns false if the first waiting change has to wait.
   bool ProposeFirst();
   void OnDecided(const absl::Status& status, const ledger::ConfigDigest& expected,
@@ -83,6 +90,8 @@ class MemberConfig : public SharedChanges {
 
   const Dependencies deps_;
   ConfigFollower follower_;
+  SharedIndexes indexes_;
+  int64_t erase_orphans_at_ns_ = 0;
   AppliedPoll poll_;
   LoginGate gate_;
   std::optional<OwnFiles> files_;  // Absent before Start().

@@ -1,4 +1,5 @@
 // FLUSHALL, FLUSHDB, SWAPDB.
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -8,6 +9,7 @@
 #include "node/engine/flush.h"
 #include "node/engine/named_database.h"
 #include "node/engine/server_observer.h"
+#include "node/engine/shared_changes.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "slots/base/strings.h"
@@ -35,11 +37,37 @@ void FlushWhole(CommandContext& ctx, int index, bool sync) {
   EffectIn(ctx, index, index, {"FLUSHDB", sync ? "SYNC" : "ASYNC"});
 }
 
+// Drops the search indexes of flushed whole databases, and replies. A transaction or a script does
+// not wait for the cluster's decision.
+void FinishWholeFlush(CommandContext& ctx, std::vector<int> databases) {
+  Engine& engine = ctx.engine();
+  std::erase_if(databases,
+                [&](int one) { return engine.keyspace.index_records().In(one).empty(); });
+  if (databases.empty() || !RunsClientRequest(engine)) return ctx.reply().Ok();
+  const BlockedClients::Ticket ticket = ctx.may_block() ? engine.blocked.Block(ctx.client()) : 0;
+  if (ticket == 0) ctx.reply().Ok();
+  const auto left = std::make_shared<size_t>(databases.size());
+  const auto answer = [&engine, ticket, left](const absl::StatusOr<SharedOutcome>& outcome) {
+    if (outcome.ok() && --*left > 0) return;
+    engine.blocked.Complete(ticket, [&](Client& client) {
+      if (outcome.ok()) return client.reply().Ok();
+      client.reply().Error(StrCat("ERR the keys are removed, but the search indexes may remain: ",
+                                  ToStd(outcome.status().message())));
+    });
+  };
+  const auto drop_all = [](DatabaseIndexes& indexes) {
+    indexes.clear();
+    return absl::OkStatus();
+  };
+  for (const int database : databases)
+    ctx.family<ServerFamily>().shared->EditIndexes(database, drop_all, answer);
+}
+
 void FlushVisible(CommandContext& ctx, bool sync) {
   const std::optional<std::vector<int>> visible = VisibleDatabasesOrReply(ctx);
   if (!visible.has_value()) return;
   for (const int index : *visible) FlushWhole(ctx, index, sync);
-  ctx.reply().Ok();
+  FinishWholeFlush(ctx, *visible);
 }
 
 // FLUSHALL on a node that has no keys outside its ordinary databases.
@@ -101,11 +129,16 @@ void FlushDb(CommandContext& ctx, Args args) {
   const int index = ctx.client().database;
   if (ctx.db().whole()) {
     FlushWhole(ctx, index, *sync);
-  } else {
-    const int64_t keys = FlushDatabase(ctx.engine(), index, *sync);
-    ctx.MarkChanged(keys);
-    ctx.Effect(args, keys == 0 ? kEmptyFlush : kNoSlot);
+    return FinishWholeFlush(ctx, {index});
   }
+  int64_t removed = FlushDatabase(ctx.engine(), index, *sync);
+  // The indexes of a cluster also cover the keys of other shards.
+  if (!ctx.keyspace().cluster()) {
+    removed += std::ssize(ctx.keyspace().index_records().In(index));
+    ctx.keyspace().index_records().Replace(index, {});
+  }
+  ctx.MarkChanged(removed);
+  ctx.Effect(args, removed == 0 ? kEmptyFlush : kNoSlot);
   ctx.reply().Ok();
 }
 

@@ -36,6 +36,9 @@ class ClientAudit final : public SharedChanges {
   void Expire(int64_t now_ns);
 
   void Submit(std::vector<SharedEdit> edits, Done done) override;
+  void EditIndexes(int database, IndexEdit edit, Done done) override {
+    changes_.EditIndexes(database, std::move(edit), std::move(done));
+  }
 
  private:
   struct Waiting {

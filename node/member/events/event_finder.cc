@@ -177,7 +177,7 @@ class EventFinder {
     FindRotationStep();
     std::map<EventKind, std::vector<std::pair<std::string, std::string>>> changes;
     for (const ConfigKey& key : DifferingKeys(before_.config.stored->records(), config.records())) {
-      if (key.kind == ConfigKind::kSecret) continue;
+      if (key.kind == ConfigKind::kSecret || key.kind == ConfigKind::kIndex) continue;
       const bool is_user = key.kind == ConfigKind::kUser || key.kind == ConfigKind::kDeletedUser;
       const ConfigRecord* const record =
           config.Find(is_user ? ConfigKind::kUser : key.kind, key.name);
