@@ -187,6 +187,15 @@ void AddBackup(const BackupMetrics& backup, Page* page) {
                 "Times that this primary had to interrupt its recording.", backup.gaps);
 }
 
+void AddSearch(const SearchMetrics& s, Page* page) {
+  page->Gauge("slotmesh_search_documents", "Documents in this node's indexes.", s.documents);
+  page->Gauge("slotmesh_search_memory_bytes", "Memory of this node's indexes.", s.memory_bytes);
+  page->Gauge("slotmesh_search_scanning_indexes",
+              "Indexes whose queries wait for a scan of the keys.", s.scanning_indexes);
+  page->Counter("slotmesh_search_timeouts_total", "Queries that failed at their time limit.",
+                s.timeouts);
+}
+
 void AddPersistence(const PersistenceMetrics& p, Page* page) {
   page->Gauge("slotmesh_rdb_save_in_progress", "1 while a background save runs.", p.saving);
   page->Gauge("slotmesh_rdb_last_save_ok",
@@ -364,6 +373,7 @@ std::string RenderMetrics(const MetricsSnapshot& snapshot) {
   AddProcess(snapshot, &page);
   AddClients(snapshot, &page);
   AddKeyspace(snapshot, &page);
+  AddSearch(snapshot.search, &page);
   AddPersistence(snapshot.persistence, &page);
   if (const std::optional<BackupMetrics>& backup = snapshot.backup) AddBackup(*backup, &page);
   AddReplication(snapshot.replication, &page);

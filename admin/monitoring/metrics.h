@@ -168,6 +168,13 @@ struct ClusterMetrics {
   Required<bus::TransportStats> bus;
 };
 
+struct SearchMetrics {
+  Required<uint64_t> documents;
+  Required<uint64_t> memory_bytes;
+  Required<uint64_t> scanning_indexes;
+  Required<uint64_t> timeouts;
+};
+
 struct MetricsSnapshot {
   Required<std::string> version;
   Required<std::string> node_id;
@@ -205,6 +212,7 @@ struct MetricsSnapshot {
   Required<uint64_t> discarded_bytes;
   Required<uint64_t> discarded_commands;
 
+  Required<SearchMetrics> search;
   Required<PersistenceMetrics> persistence;
   Required<std::optional<BackupMetrics>> backup;  // Empty without a backup-target.
   Required<ReplicationMetrics> replication;

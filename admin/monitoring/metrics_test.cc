@@ -43,6 +43,7 @@ static_assert(AllFieldsRequired<DatabaseMetrics>());
 static_assert(AllFieldsRequired<WholeDatabaseMetrics>());
 static_assert(AllFieldsRequired<ErrorMetrics>());
 static_assert(AllFieldsRequired<LatencySnapshot>());
+static_assert(AllFieldsRequired<SearchMetrics>());
 static_assert(AllFieldsRequired<PersistenceMetrics>());
 static_assert(AllFieldsRequired<ReplicaMetrics>());
 static_assert(AllFieldsRequired<ReplicationMetrics>());

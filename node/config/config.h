@@ -251,7 +251,9 @@ struct Config {
   int64_t stream_node_max_entries = 100;
   int64_t stream_idmp_duration = 100, stream_idmp_maxsize = 100;
   int64_t array_slice_size = 4096, array_sparse_kmin = 5, array_sparse_kmax = 10;
-  bool builtin_json = true, builtin_sketches = true;
+  bool builtin_json = true, builtin_sketches = true, builtin_search = true;
+  int64_t search_timeout = 30'000, search_default_dialect = 1;
+  int64_t search_max_search_results = 1'000'000, search_max_aggregate_results = 1'000'000;
   BloomFormat bf_format = BloomFormat::kRedis;
   double bf_error_rate = 0.01;
   int64_t bf_initial_size = 100, bf_expansion_factor = 2;

@@ -55,6 +55,8 @@ bf-initial-size:
   meaning: The default capacity of a Bloom filter.
 builtin-json:
   meaning: With `no`, the node has no JSON type and no `JSON.` commands, unless a module brings them.
+builtin-search:
+  meaning: With `no`, the node has no `FT.` commands, unless a module brings them.
 builtin-sketches:
   meaning: >-
     With `no`, the node lacks the types and commands of `BF.`, `CF.`, `CMS.`, `TOPK.` and
@@ -147,6 +149,16 @@ reported-redis-version:
   meaning: >-
     The Redis version that `HELLO`, `INFO` and modules see. Clients enable features by it. Scripts
     always see 7.2.4.
+search-default-dialect:
+  meaning: The dialect of a query without `DIALECT`.
+search-max-aggregate-results:
+  meaning: The most rows that `FT.AGGREGATE` may return.
+search-max-search-results:
+  meaning: The highest sum of the offset and the count in the `LIMIT` of `FT.SEARCH`.
+search-timeout:
+  meaning: >-
+    Milliseconds after which a query without `TIMEOUT` fails. They include its waits for indexing,
+    slot moves and failovers. 0 means the maximum, which is 10 minutes.
 sentinel-announce-ip:
   meaning: >-
     The address that `SENTINEL` gives for this node's single port, such as that of a load balancer.

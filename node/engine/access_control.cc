@@ -191,6 +191,16 @@ bool AccessControl::AllowsReadingAnyKey(const Client& client, const Command& com
   return client.user->AllowsWithAnyKey(request, AclAccess::kRead);
 }
 
+bool AccessControl::AllowsPrefix(const Client& client, const Command& command, Args args,
+                                 std::string_view prefix, AclAccess access) {
+  if (client.user == nullptr || client.user->unrestricted()) return true;
+  AclRequest request = RequestOf(command, args, client.ShownDatabase());
+  const std::vector<AclSelector>& selectors = client.user->selectors();
+  return std::any_of(selectors.begin(), selectors.end(), [&](const AclSelector& selector) {
+    return selector.AllowsPrefix(prefix, access) && selector.Check(request).allowed();
+  });
+}
+
 std::string AccessControl::Explain(const AclVerdict& verdict, const AclUser& user,
                                    const Command& command, Args args, bool detail) {
   const auto refused = [&](std::string_view what) {

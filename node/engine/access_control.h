@@ -96,6 +96,9 @@ class AccessControl {
                           RequestOrigin origin);
   // The command may run, and any key may be read by it (SORT BY, GET).
   static bool AllowsReadingAnyKey(const Client& client, const Command& command, Args args);
+  // True if one selector allows the request, and that access to all keys with the prefix.
+  static bool AllowsPrefix(const Client& client, const Command& command, Args args,
+                           std::string_view prefix, AclAccess access);
   // "User alice has no permissions to run the 'get' command"; with `detail`, which key it is.
   static std::string Explain(const AclVerdict& verdict, const AclUser& user, const Command& command,
                              Args args, bool detail);

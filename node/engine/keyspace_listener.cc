@@ -64,6 +64,7 @@ void KeyspaceListener::ExpireOwn() {
 }
 
 void KeyspaceListener::OnTouched(int database, const HashedKey& key) {
+  if (follower_ != nullptr) follower_->OnTouched(database, key);
   if (engine_.replication.is_replica) [[unlikely]] {
     // What the stream changes is looked up in another mode; a copy that is loaded is no command.
     const bool own =
@@ -95,6 +96,7 @@ void KeyspaceListener::OnOverwritten(int database, const HashedKey& key, bool ty
 }
 
 void KeyspaceListener::OnTouchedByItself(int database, const HashedKey& key) {
+  if (follower_ != nullptr) follower_->OnTouchedByItself(database, key);
   if (Tracking& tracking = engine_.messages.tracking; tracking.active()) [[unlikely]] {
     tracking.OnRemoved(key.bytes, TenantOfDatabase(engine_, database));
   }
@@ -117,6 +119,7 @@ void KeyspaceListener::TellWaitersAndWatchers(int database, const HashedKey& key
 }
 
 void KeyspaceListener::OnAllTouched(int database, int slot) {
+  if (follower_ != nullptr) follower_->OnAllTouched(database, slot);
   const auto affected = [slot](int, std::string_view key) {
     return slot < 0 || slots::HashSlot(key) == slot;
   };
@@ -127,12 +130,17 @@ void KeyspaceListener::OnAllTouched(int database, int slot) {
 }
 
 void KeyspaceListener::OnSlotsTouched(int database, const slots::SlotSet& slots) {
+  if (follower_ != nullptr) follower_->OnSlotsTouched(database, slots);
   const auto affected = [&](int, std::string_view key) {
     return slots.Contains(slots::HashSlot(key));
   };
   engine_.messages.tracking.OnManyTouched([&](std::string_view key) { return affected(0, key); });
   engine_.watches.TouchAll(database, affected);
   engine_.key_waiters.TouchAll(database, affected);
+}
+
+void KeyspaceListener::OnSlotAdopted(int database, int slot) {
+  if (follower_ != nullptr) follower_->OnSlotAdopted(database, slot);
 }
 
 WatchTable::Presence KeyspaceListener::PresenceOf(int database, std::string_view key) const {
@@ -143,6 +151,7 @@ WatchTable::Presence KeyspaceListener::PresenceOf(int database, std::string_view
 }
 
 void KeyspaceListener::OnFlush(int database) {
+  if (follower_ != nullptr) follower_->OnFlush(database);
   engine_.messages.tracking.OnAllTouched(TenantOfDatabase(engine_, database));
   engine_.key_waiters.TouchAll(database, [](int, std::string_view) { return true; });
   engine_.watches.Replace(database, [&](std::string_view key) -> WatchTable::Replacement {
@@ -151,6 +160,7 @@ void KeyspaceListener::OnFlush(int database) {
 }
 
 void KeyspaceListener::OnSwap(int a, int b) {
+  if (follower_ != nullptr) follower_->OnSwap(a, b);
   engine_.messages.tracking.OnAllTouched(TenantOfDatabase(engine_, a));
   for (const int database : {a, b}) {
     engine_.key_waiters.TouchAll(database, [](int, std::string_view) { return true; });

@@ -22,6 +22,10 @@ class KeyspaceListener : public RemovalListener, public TouchListener {
  public:
   explicit KeyspaceListener(Engine& engine) : engine_(engine) {}
 
+  // Forwards all changes to a second listener, which is borrowed. Null detaches. A created or
+  // overwritten key reaches it as OnTouched.
+  void set_follower(TouchListener* follower) { follower_ = follower; }
+
   void OnRemoved(int database, const HashedKey& key, Removal why) override;
   void OnTouched(int database, const HashedKey& key) override;
   void OnCreated(int database, const HashedKey& key) override;
@@ -29,6 +33,7 @@ class KeyspaceListener : public RemovalListener, public TouchListener {
   void OnTouchedByItself(int database, const HashedKey& key) override;
   void OnAllTouched(int database, int slot) override;
   void OnSlotsTouched(int database, const slots::SlotSet& slots) override;
+  void OnSlotAdopted(int database, int slot) override;
   void OnFlush(int database) override;
   void OnSwap(int a, int b) override;
 
@@ -56,6 +61,7 @@ class KeyspaceListener : public RemovalListener, public TouchListener {
   WatchTable::Presence PresenceOf(int database, std::string_view key) const;
 
   Engine& engine_;
+  TouchListener* follower_ = nullptr;
   std::set<OwnExpiry> own_expiring_;  // As they were when they were noted.
   size_t own_left_ = 0;               // Their number after the last ExpireOwn().
 };

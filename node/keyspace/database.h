@@ -178,9 +178,10 @@ class Database {
   uint64_t expiring() const { return index_of_expiring_.total(); }
   // Keys of whose values parts expire (hashes with such fields).
   uint64_t with_expiring_parts() const { return with_expiring_parts_; }
-  // Bytes of the keys, values and table of a whole database (see byte_account.h). An ordinary
-  // database counts no bytes and returns 0. The cost does not grow with the number of keys.
+  // Bytes of the keys, values, table and search indexes of a whole database (see byte_account.h).
+  // An ordinary or empty database returns 0. The cost does not grow with the number of keys.
   uint64_t bytes() const;
+  void set_search_bytes(uint64_t bytes) { search_bytes_ = bytes; }
   // Keys of one slot. Any slot is allowed.
   uint64_t slot_size(int slot) const;
   // The database has the slots from first_slot() to before end_slot(): slot 0 without cluster mode,
@@ -323,6 +324,7 @@ class Database {
   int sample_position_ = -1;
   uint32_t sample_bucket_ = 0;
   std::optional<slots::WholeDatabase> record_;
+  uint64_t search_bytes_ = 0;
 };
 
 }  // namespace slotmesh::node

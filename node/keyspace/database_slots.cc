@@ -11,7 +11,7 @@ namespace slotmesh::node {
 uint64_t Database::bytes() const {
   SlotTable* table = whole() ? TableAt(0) : nullptr;
   if (table == nullptr) return 0;
-  return WholeTable::Of(*table).account.Total() + table->MemoryUsage();
+  return WholeTable::Of(*table).account.Total() + table->MemoryUsage() + search_bytes_;
 }
 
 void Database::Remeasure(const HashedKey& key) {
@@ -94,6 +94,8 @@ void Database::AdoptSlot(std::unique_ptr<SlotTable> table) {
   with_expiring_parts_ += table->with_expiring_parts;
   table_bytes_ += table->CountedBytes();
   tables_[position] = std::move(table);
+  if (shared_.touch_listener == nullptr) return;
+  shared_.touch_listener->OnSlotAdopted(index_, first_slot_ + position);
 }
 
 void Database::KeysInSlot(int slot, size_t max, UnixMillis now,

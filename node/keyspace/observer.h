@@ -56,6 +56,8 @@ class TouchListener {
   virtual void OnSlotsTouched(int database, const slots::SlotSet& slots) {
     slots.ForEach([&](slots::Slot slot) { OnAllTouched(database, slot); });
   }
+  // A table of keys has become the slot's. It replaces the keys that the slot had.
+  virtual void OnSlotAdopted(int database, int slot) {}
   // All keys of the database are about to be removed.
   virtual void OnFlush(int database) { OnAllTouched(database, -1); }
   // Two databases are about to trade places.

@@ -59,6 +59,8 @@ class ClusterNode {
   void ReloadCertificates();
 
   ClusterFamily& family() { return family_; }
+  const ClusterState& state() const { return *state_; }
+  MessageRouter& router() { return *router_; }
   SharedChanges& shared_changes() { return events_->clients(); }
   RelayHost& relay_host() { return single_->host(); }
   UserCalls& user_calls() { return admin_->user_calls(); }

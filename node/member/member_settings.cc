@@ -28,6 +28,7 @@ constexpr std::string_view kComparedDirectives[] = {
     "cluster-require-full-coverage",
     "notify-keyspace-events",
     "builtin-json",
+    "builtin-search",
     "builtin-sketches",
 };
 

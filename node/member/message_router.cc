@@ -81,6 +81,9 @@ void MessageRouter::OnFrame(const slots::NodeId& from, slots::BootId boot, std::
       return module_view_.OnFrame(from, frame);
     case PubSubTag::kMonitorLine:
       return monitors_.OnFrame(from, frame);
+    case PubSubTag::kSearch:
+      if (search_ != nullptr) search_(from, frame);
+      return;
     case PubSubTag::kScripts:
     case PubSubTag::kScriptsOfTenant:
       if (scripts_ != nullptr && scripts_->OnFrame(from, frame)) return;

@@ -1,5 +1,5 @@
 // Owns the users of the bus's channel of published messages, and routes their frames: Pub/Sub,
-// MONITOR, requests to all members, shared scripts and the messages of modules.
+// MONITOR, requests to all members, shared scripts, search and the messages of modules.
 //
 // It provides the engine's AllNodes and remote publisher. Engine thread only. Borrows the
 // constructor's arguments.
@@ -25,11 +25,15 @@ namespace slotmesh::node {
 
 class MessageRouter final : private PubSubNetwork, private all_nodes::Network {
  public:
+  using Receiver = std::function<void(const slots::NodeId& from, std::string_view frame)>;
+
   // `on_backlog` is called when frames() begins to need its Tick().
   MessageRouter(const MemberEnvironment& env, ControlLink& link, ClusterState& state,
                 std::function<void()> on_backlog);
   ~MessageRouter() override;
 
+  bool Send(const slots::NodeId& to, std::string frame) override;
+  void set_search(Receiver search) { search_ = std::move(search); }
   void ShareScripts();
   // Call after each new picture.
   void FollowTenants() {
@@ -47,7 +51,6 @@ class MessageRouter final : private PubSubNetwork, private all_nodes::Network {
   void OnFrame(const slots::NodeId& from, slots::BootId boot, std::string_view frame);
   void OnFramesLost(const slots::NodeId& peer);
 
-  bool Send(const slots::NodeId& to, std::string frame) override;
   void ForEachTarget(ChannelKind kind, std::string_view channel,
                      absl::FunctionRef<void(const slots::NodeId&)> visit) override;
   void WantSpread() override;
@@ -72,6 +75,7 @@ class MessageRouter final : private PubSubNetwork, private all_nodes::Network {
   all_nodes::Exchange nodes_;
   PubSubForwarder forwarder_;
   MonitorForwarder monitors_;
+  Receiver search_;
   std::unique_ptr<ScriptSharing> scripts_;  // Null while each node has its own scripts.
 };
 

@@ -42,6 +42,7 @@ constexpr Category kOwn[] = {
     {Acl::kCms, "cms"},
     {Acl::kTopK, "topk"},
     {Acl::kTDigest, "tdigest"},
+    {Acl::kSearch, "search"},
 };
 constexpr size_t kOwnCount = std::size(kOwn);
 static_assert(kOwn[kOwnCount - 1].bit == BitOf(kOwnCount - 1),

@@ -111,13 +111,14 @@ enum class Acl : uint64_t {
   kCms = 1u << 25,
   kTopK = 1u << 26,
   kTDigest = 1u << 27,
+  kSearch = 1u << 28,
 };
 std::true_type IsBitmask(Acl);
 constexpr Acl BitOf(size_t category) { return static_cast<Acl>(uint64_t{1} << category); }
 
 // The categories of the commands of extension types (node/types/extension_type.h).
 inline constexpr Acl kExtensionCategories =
-    Acl::kJson | Acl::kBloom | Acl::kCuckoo | Acl::kCms | Acl::kTopK | Acl::kTDigest;
+    Acl::kJson | Acl::kBloom | Acl::kCuckoo | Acl::kCms | Acl::kTopK | Acl::kTDigest | Acl::kSearch;
 
 // A short list inside a row. A module's row borrows a list of any length instead.
 template <typename T, size_t kMax>

@@ -116,6 +116,9 @@ inline MetricsSnapshot FullSnapshot() {
       .keyspace_misses = 0,
       .discarded_bytes = 0,
       .discarded_commands = 0,
+      .search =
+          SearchMetrics{
+              .documents = 70, .memory_bytes = 9000, .scanning_indexes = 1, .timeouts = 2},
       .persistence = FullPersistence(),
       .backup = std::optional(BackupMetrics{.restorable_age_seconds = std::optional(7.5),
                                             .failing = true,

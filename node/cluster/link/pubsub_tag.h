@@ -23,6 +23,7 @@ enum class PubSubTag : char {
   kMonitorLine = 11,
   kScriptsOfTenant = 12,
   kBatch = 13,
+  kSearch = 14,  // Since protocol 7.
 };
 
 constexpr char ByteOf(PubSubTag tag) { return static_cast<char>(tag); }

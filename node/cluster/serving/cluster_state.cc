@@ -410,6 +410,14 @@ bool ClusterState::HasAllOf(slots::Slot slot) const {
          !refused_.Contains(slot);
 }
 
+slots::SlotSet ClusterState::ReadableSlots() const {
+  if (self_shard() == nullptr || picture_->data_missing) return {};
+  slots::SlotSet readable = self_shard()->slots;
+  readable -= fenced_reads_;
+  readable -= refused_;
+  return readable;
+}
+
 bool ClusterState::MayChange(slots::Slot slot) {
   if (self_shard() == nullptr || self_shard()->primary != self_id()) return false;
   if (!IsMine(slot)) return true;

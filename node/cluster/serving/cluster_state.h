@@ -84,6 +84,8 @@ class ClusterState {
   }
   // What is read of the slot now is read here, and nowhere else.
   bool HasAllOf(slots::Slot slot) const;
+  // The shard's slots whose data is here, and whose reads are not fenced. Includes open ones.
+  slots::SlotSet ReadableSlots() const;
   // What a client is told that is not served. REQUIRES: !decision.served().
   std::string RefusalText(const slots::RouteDecision& decision, const Client& client) const;
   // This node is its shard's primary by the map.

@@ -27,6 +27,7 @@ constexpr InfoSection kSections[] = {
     {"replication", true, InfoPlace::kClientsNode, &InfoReplication},
     {"cpu", true, InfoPlace::kOwner, &InfoCpu},
     {"modules", true, InfoPlace::kOwner, &InfoModules},
+    {"search", false, InfoPlace::kOwner, &InfoSearch, /*only_by_name=*/true},
     {"commandstats", false, InfoPlace::kOwner, &InfoCommandStats},
     {"errorstats", true, InfoPlace::kOwner, &InfoErrorStats},
     {"latencystats", false, InfoPlace::kOwner, &InfoLatencyStats},
@@ -339,6 +340,10 @@ void InfoModules(const InfoSource& source, InfoText& text) {
   for (const std::string& line : source.family.modules->DescribeModules()) {
     text.Add("module", std::string_view(line));
   }
+}
+
+void InfoSearch(const InfoSource& source, InfoText& text) {
+  if (source.family.write_search_info != nullptr) source.family.write_search_info(text);
 }
 
 void InfoScriptingEngines(const InfoSource& source, InfoText& text) {

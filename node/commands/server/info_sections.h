@@ -55,6 +55,7 @@ void InfoReplication(const InfoSource& source, InfoText& text);
 void InfoCpu(const InfoSource& source, InfoText& text);
 void InfoModules(const InfoSource& source, InfoText& text);
 void InfoCluster(const InfoSource& source, InfoText& text);
+void InfoSearch(const InfoSource& source, InfoText& text);
 void InfoScriptingEngines(const InfoSource& source, InfoText& text);
 // info_key_sizes.cc
 void InfoKeySizes(const InfoSource& source, InfoText& text);

@@ -131,6 +131,7 @@ struct ServerFamily {
   SharedChanges* shared = nullptr;             // Null outside cluster mode.
   std::function<void(InfoText&)> write_backup_info = nullptr;    // Null: there are no backups.
   std::function<void(InfoText&)> write_findings_info = nullptr;  // Null in cluster mode.
+  std::function<void(InfoText&)> write_search_info = nullptr;    // Null in tests.
   BufferAccount snapshot_buffers = {};
   std::unique_ptr<HotKeys> hot_keys = {};  // What HOTKEYS has found; null: it was not asked.
   EventClasses event_classes = {};

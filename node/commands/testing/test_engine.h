@@ -85,6 +85,7 @@ class TestEngine : private NotifyListener {
 
   Engine& engine() { return engine_; }
   Dispatcher& dispatcher() { return dispatcher_; }
+  KeyspaceListener& listener() { return listener_; }
   FakeClock& clock() { return clock_; }
   ConfigStore& settings() { return settings_; }
   // Whoever makes clients for the engine puts them in here.
