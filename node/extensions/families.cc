@@ -1,10 +1,17 @@
 #include "node/extensions/families.h"
 
+#include "node/commands/json/json.h"
+#include "node/json/json_type.h"
+
 namespace slotmesh::node {
 
 std::vector<ExtensionFamily> ExtensionFamilies() {
   return {
-      {.module = "ReJSON", .enabled = &Config::builtin_json, .categories = Acl::kJson},
+      {.module = "ReJSON",
+       .enabled = &Config::builtin_json,
+       .types = {&JsonType()},
+       .commands = {JsonCommands()},
+       .categories = Acl::kJson},
       {.module = "bf",
        .enabled = &Config::builtin_sketches,
        .categories = Acl::kBloom | Acl::kCuckoo | Acl::kCms | Acl::kTopK | Acl::kTDigest,
