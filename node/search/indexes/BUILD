@@ -1,5 +1,5 @@
 # The data structures of an index.
-load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 
 cc_folder(
     name = "indexes",
@@ -15,4 +15,9 @@ cc_folder(
         "//slots",
         "@absl",
     ],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [":indexes"],
 )

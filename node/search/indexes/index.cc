@@ -201,4 +201,14 @@ size_t Index::MemoryUsage() const {
   return bytes;
 }
 
+size_t Index::GarbageBytes() const {
+  size_t bytes = 0;
+  for (const auto& segment : retired_) bytes += segment->MemoryUsage();
+  for (const auto& segment : segments_) {
+    if (segment == nullptr || segment->live_count() == segment->size()) continue;
+    bytes += segment->MemoryUsage() * (segment->size() - segment->live_count()) / segment->size();
+  }
+  return bytes;
+}
+
 }  // namespace slotmesh::node::search

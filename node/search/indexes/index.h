@@ -68,6 +68,8 @@ class Index {
   IndexFigures Figures() const;
   // The time grows with the number of segments and fields.
   size_t MemoryUsage() const;
+  // An estimate of the part of that which compaction and Maintain() will free.
+  size_t GarbageBytes() const;
 
   // --- For the Matcher. ---
 

@@ -1,5 +1,5 @@
 # Finds and scores the documents that match a query.
-load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 
 cc_folder(
     name = "matching",
@@ -11,4 +11,9 @@ cc_folder(
         "//slots",
         "@absl",
     ],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [":matching"],
 )

@@ -1,5 +1,5 @@
 # Words, their stems, and their similarity.
-load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 
 cc_folder(
     name = "text",
@@ -8,4 +8,9 @@ cc_folder(
         "@stemmer",
         "@utf8proc",
     ],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [":text"],
 )
