@@ -46,6 +46,8 @@ std::vector<std::string> ScratchArguments(const ScratchOptions& options,
       // It bounds the cost of replaying a slot move, unless it has its default of 1.
       {"cluster-databases", absl::StrCat(std::max(state.ordinary_databases, 2))},
       {"import-mode", "yes"},
+      // Only the log of a standalone node has the commands of search.
+      {"builtin-search", state.clustered ? "no" : "yes"},
       {"save", ""},
       {"appendonly", "yes"},
       {"appenddirname", "aof"},

@@ -35,7 +35,8 @@ absl::StatusOr<std::string> ConsumeDigest(const Workbench& bench,
                                           const absl::StatusOr<std::string>& path,
                                           const backup::ShardState& state, int64_t now_ms) {
   if (!path.ok()) return path;
-  auto keys = SavedKeys::Open({{*path, SavedFile::Origin{state, state.slots}}}, {}, now_ms);
+  auto keys =
+      SavedKeys::Open({.files = {{*path, SavedFile::Origin{state, state.slots}}}}, {}, now_ms);
   std::remove(path->c_str());
   if (!keys.ok()) return keys.status();
   node::Digest all;

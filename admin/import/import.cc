@@ -53,6 +53,7 @@ class ImportRun {
   absl::Status Maintain();
   absl::Status Upkeep();
   absl::Status SyncLibraries();
+  void SyncIndexes();
   absl::Status CheckEvictions();
   absl::Status CheckFirstCopyFits();
   // Retries `step` for kSidePatience, because a primary of either side may be failing over.
@@ -71,6 +72,7 @@ class ImportRun {
   EchoGuard guard_{source_, destination_, options_.id};
   LibraryCopy libraries_{options_.destination, options_.replace || options_.mirror};
   bool mirrors_libraries_ = false;
+  std::vector<node::StoredIndex> indexes_;  // Of the source, at the last SyncIndexes().
   EvictionWatch evictions_;
   bool stops_at_evictions_ = false;  // Until the end of the first copy.
   ShardCopies copies_{options_, source_, rate_};
@@ -103,7 +105,27 @@ absl::Status ImportRun::Begin() {
   result_.copied = *keys;
   progress_ = {.keys = *keys, .copying = 1};
   evictions_.Poll(destination_, plan->databases);
-  return SyncLibraries();
+  RETURN_IF_ERROR(SyncLibraries());
+  SyncIndexes();
+  return absl::OkStatus();
+}
+
+// Runs before the keys arrive, so that queries need not wait at the switch, and again at the end.
+void ImportRun::SyncIndexes() {
+  const auto before = std::exchange(indexes_, ReadIndexes(source_, &result_.indexes));
+  for (const node::StoredIndex& index : indexes_) {
+    if (std::ranges::count(before, index) > 0) continue;
+    if (options_.exports) {
+      AdviseIndex(index, &result_.indexes);
+      continue;
+    }
+    const bool is_copy =
+        result_.indexes.created.contains(DescribeIndex(index, options_.destination));
+    CopyIndex(
+        index, options_.destination,
+        {.replace = options_.replace || options_.mirror || is_copy, .dry_run = options_.dry_run},
+        &result_.indexes);
+  }
 }
 
 // The verifier would find this out only after the first copy.
@@ -259,6 +281,7 @@ absl::Status ImportRun::End() {
   }
   if (done.ok()) done = CheckEvictions();
   if (!done.ok()) return done;
+  SyncIndexes();
   result_.source_link = CheckSourceLink(source_);
   result_.omits_whole_databases = OmitsWholeDatabases(source_);
   result_.replica_warnings = AwaitReplicas(destination_, copies_.databases(), env_);

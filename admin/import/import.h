@@ -16,6 +16,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "admin/import/differences.h"
+#include "admin/import/index_copy.h"
 #include "admin/import/source.h"
 #include "admin/resp/layout.h"
 #include "admin/writer/writer.h"
@@ -79,6 +80,7 @@ struct ImportResult {
   std::vector<std::string> replica_warnings;
   bool omits_whole_databases = false;
   std::string eviction_forecast;  // See DescribeEvictedKeys().
+  IndexReport indexes;
 };
 
 // Calls `go_on` several times a second. When it returns false, the writers should have stopped, and

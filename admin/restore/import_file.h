@@ -1,4 +1,4 @@
-// Copies the keys and function libraries of an RDB file into a cluster.
+// Copies the keys, function libraries and search indexes of an RDB file into a cluster.
 //
 // Blocks until the cluster has all of them. Reads the file twice, and never writes to it. The first
 // pass checks all of it, so a bad file leaves the cluster unchanged. Holds one value and one batch
@@ -23,6 +23,7 @@ struct ImportedFile {
   uint64_t evicted = 0;  // By the destination.
   std::vector<std::string> replica_warnings;
   std::string eviction_forecast;  // See DescribeEvictedKeys().
+  IndexReport indexes;
 };
 
 // Calls `go_on` after each batch, and returns CANCELLED if that is false. Other errors name the

@@ -181,6 +181,10 @@ absl::Status RdbExport::Open(Files::value_type& file, int64_t now_ms) {
     if (slots::LibraryPrefixOf(name) == (has_own ? prefix : ""))
       notes.functions.emplace_back(slots::SplitPrefix(code).text);
   }
+  for (const SavedKeys::Index& index : keys_.ChosenIndexes()) {
+    if ((index.whole == nullptr ? 0 : index.whole->slot) != file.first.second) continue;
+    notes.aux.emplace_back(node::kIndexNote, node::EncodeIndex(index.stored));
+  }
   const bool has_records = planned.whole == nullptr && !restore_.without_module_data;
   planned.output = std::make_unique<RdbOutput>(
       *std::move(created), planned.reader, notes,
@@ -230,7 +234,7 @@ ExportReport RdbExport::Report() const {
 absl::StatusOr<ExportReport> ExportRdbFiles(const SavedData& data, const RestoreOptions& restore,
                                             const ExportOptions& options, int64_t now_ms,
                                             KeyBatches::GoOn go_on) {
-  absl::StatusOr<SavedKeys> keys = SavedKeys::Open(data.files, restore.choice, now_ms);
+  absl::StatusOr<SavedKeys> keys = SavedKeys::Open(data, restore.choice, now_ms);
   if (!keys.ok()) return keys.status();
   if (keys->files().empty()) return ExportReport();
   RdbExport files(*keys, restore, options, go_on);

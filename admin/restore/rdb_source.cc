@@ -58,6 +58,9 @@ class FilePass : private node::RdbFileReader::Handler {
     return refused_;
   }
   node::Object* StandIn(node::RdbType form, std::string_view bytes, size_t* size) override;
+  void OnSkippedIndexes(std::string_view type) override {
+    notes_.index_warnings.push_back(node::WarningOfSkippedIndexes(type));
+  }
   void OnEmpty(std::string_view /*key*/) override {}
   void OnCorrected(std::string_view /*key*/, std::string_view /*fault*/) override {}
 
@@ -78,6 +81,7 @@ void FilePass::OnAux(std::string_view name, std::string_view value) {
       notes_.saved_ms = static_cast<int64_t>(seconds) * kMillisPerSecond;
     }
   }
+  if (name == node::kIndexNote) notes_.AddIndex(value);
   if (name != node::kDatabaseRecordNote) return;
   if (const auto record = node::ParseRecord(value)) notes_.whole_databases.push_back(*record);
 }
@@ -131,6 +135,14 @@ absl::StatusOr<RdbNotes> FilePass::TakeNotes(const std::string& path) {
 }
 
 }  // namespace
+
+void RdbNotes::AddIndex(std::string_view stored) {
+  if (std::optional<node::StoredIndex> index = node::DecodeIndex(stored)) {
+    indexes.push_back(*std::move(index));
+  } else {
+    index_warnings.emplace_back("Skipped a search index whose stored form is unknown.");
+  }
+}
 
 absl::StatusOr<RdbSource> RdbSource::Open(const std::string& path, Modules modules) {
   std::error_code ignored;

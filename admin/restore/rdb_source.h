@@ -7,6 +7,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -14,6 +15,7 @@
 #include "admin/import/library_copy.h"
 #include "admin/restore/opaque_modules.h"
 #include "node/keyspace/entry.h"
+#include "node/persist/index_notes.h"
 #include "node/persist/mapped_file.h"
 #include "slots/whole_slots.h"
 
@@ -21,10 +23,14 @@ namespace slotmesh::admin {
 
 // The contents of a file besides its keys.
 struct RdbNotes {
+  void AddIndex(std::string_view stored);
+
   LibraryTexts libraries;
   std::optional<int64_t> saved_ms;  // Unix time, to a second.
   std::vector<slots::WholeDatabase> whole_databases;
   std::vector<ModuleRecord> module_records;
+  std::vector<node::StoredIndex> indexes;
+  std::vector<std::string> index_warnings;  // About those that were skipped.
 };
 
 class RdbSource {

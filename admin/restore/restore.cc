@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/import/destination_room.h"
+#include "admin/import/index_copy.h"
 #include "admin/import/side_checks.h"
 #include "admin/resp/cause.h"
 #include "admin/restore/memory_settings.h"
@@ -32,6 +33,8 @@ class Restorer {
 
   absl::Status Check(KeyBatches::GoOn go_on);
   absl::Status Write(KeyBatches::GoOn go_on);
+  // Write() calls it. In a dry run, it only reports.
+  void CreateIndexes();
 
   const RestoreReport& report() const { return report_; }
 
@@ -43,6 +46,8 @@ class Restorer {
     int database = 0;
   };
 
+  // True if this saved database, null for an ordinary one, keeps its number on the target's port.
+  bool IsOnPort(const slots::WholeDatabase* whole) const;
   // Absent if the target's port lacks that kind of database.
   std::optional<Place> PlaceOf(const SavedKeys::Key& key);
   // Asks once for each database.
@@ -79,13 +84,15 @@ class Restorer {
   RestoreReport report_;
 };
 
+bool Restorer::IsOnPort(const slots::WholeDatabase* whole) const {
+  if (!serves_one_user_) return whole == nullptr;
+  return whole != nullptr && whole->name.user == options_.choice.user;
+}
+
 std::optional<Restorer::Place> Restorer::PlaceOf(const SavedKeys::Key& key) {
   if (key.whole != nullptr && target_.takes_whole_databases())
     return Place{target_.WriterOf(key.whole->name), 0};
-  const bool served = serves_one_user_
-                          ? key.whole != nullptr && key.whole->name.user == options_.choice.user
-                          : key.whole == nullptr;
-  return served ? std::optional(Place{target_.writer(), key.database}) : std::nullopt;
+  return IsOnPort(key.whole) ? std::optional(Place{target_.writer(), key.database}) : std::nullopt;
 }
 
 absl::StatusOr<bool> Restorer::MayExist(const SavedKeys::Key& key, const Place& place) {
@@ -206,11 +213,13 @@ absl::Status Restorer::PlanTheRest() {
   report_.libraries = libraries_.size();
   if (choice.is_partial()) return absl::OkStatus();
   if (!options_.without_module_data) {
-    absl::StatusOr<std::vector<ModuleDelivery>> deliveries = PlanModuleRecords(keys_, target_);
+    absl::StatusOr<std::vector<ModuleDelivery>> deliveries =
+        PlanModuleRecords(keys_, target_, &report_.warnings);
     if (!deliveries.ok()) return deliveries.status();
     module_records_ = *std::move(deliveries);
   }
-  if (options_.without_config || record_ == backup::ClusterRecord()) return absl::OkStatus();
+  if (options_.without_config || record_ == backup::ClusterRecord{.indexes = record_.indexes})
+    return absl::OkStatus();
   if (!target_.layout().has_value()) {
     report_.warnings.push_back(
         absl::StrCat("Users and settings are left out. ", target_.why_no_layout().message()));
@@ -284,6 +293,24 @@ absl::Status Restorer::WriteKeys(KeyBatches::GoOn go_on) {
   return status;
 }
 
+void Restorer::CreateIndexes() {
+  const IndexCopyOptions options{options_.replace, options_.dry_run};
+  IndexReport indexes;
+  for (const auto& [index, whole] : keys_.ChosenIndexes()) {
+    if (whole == nullptr || !target_.takes_whole_databases()) {
+      if (IsOnPort(whole)) CopyIndex(index, target_.cluster(), options, &indexes);
+    } else if (options.dry_run && !target_.HasDatabase(whole->name)) {
+      ++report_.indexes;
+    } else {
+      CopyIndex({0, index.record}, target_.EnvironmentOf(whole->name), options, &indexes);
+    }
+  }
+  report_.indexes += indexes.created.size();
+  std::ranges::move(indexes.warnings, std::back_inserter(report_.warnings));
+  for (const SavedKeys::File& file : keys_.files())
+    std::ranges::copy(file.notes.index_warnings, std::back_inserter(report_.warnings));
+}
+
 absl::Status Restorer::Write(KeyBatches::GoOn go_on) {
   absl::Status status = LoadLibraries(libraries_, options_.replace, target_);
   if (status.ok()) status = CreateDatabases(databases_, namespaces_, target_);
@@ -291,6 +318,7 @@ absl::Status Restorer::Write(KeyBatches::GoOn go_on) {
   if (status.ok()) status = WriteKeys(go_on);
   if (status.ok()) status = DeliverModuleRecords(module_records_, Part::kAfterKeys, target_);
   if (!status.ok()) return status;
+  CreateIndexes();
   auto& settings = config_.changes.settings;
   std::ranges::move(DropEvictingSettings(target_, &settings), std::back_inserter(report_.warnings));
   std::erase_if(report_.settings,
@@ -309,7 +337,7 @@ absl::StatusOr<RestoreReport> Restore(const SavedData& data, const RestoreOption
                                       const RestoreTarget::Environment& environment,
                                       KeyBatches::GoOn go_on) {
   absl::StatusOr<SavedKeys> keys =
-      SavedKeys::Open(data.files, options.choice, absl::ToUnixMillis(environment.cluster.now()));
+      SavedKeys::Open(data, options.choice, absl::ToUnixMillis(environment.cluster.now()));
   if (!keys.ok()) return keys.status();
   RestoreTarget target(environment);
   if (absl::Status inspected = target.Inspect(); !inspected.ok()) return inspected;
@@ -317,6 +345,7 @@ absl::StatusOr<RestoreReport> Restore(const SavedData& data, const RestoreOption
   absl::Status status = restorer.Check(go_on);
   if (status.ok() && !options.dry_run) status = restorer.Write(go_on);
   if (!status.ok()) return status;
+  if (options.dry_run) restorer.CreateIndexes();
   return restorer.report();
 }
 

@@ -37,6 +37,7 @@ struct RestoreReport {
   uint64_t other_databases = 0;
 
   uint64_t libraries = 0;
+  uint64_t indexes = 0;
   uint64_t new_databases = 0;
   uint64_t users = 0;
   std::vector<std::string> settings;  // Their names.

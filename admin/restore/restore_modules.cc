@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/resp/fan_out.h"
 #include "admin/session/advice.h"
+#include "node/persist/index_notes.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
@@ -36,13 +37,26 @@ absl::Status CheckModuleTypes(const std::set<std::string>& types, const RestoreT
 }
 
 absl::StatusOr<std::vector<ModuleDelivery>> PlanModuleRecords(const SavedKeys& keys,
-                                                              const RestoreTarget& target) {
+                                                              const RestoreTarget& target,
+                                                              std::vector<std::string>* warnings) {
   std::vector<const SavedKeys::File*> files;
   std::set<std::string> types;
   for (const SavedKeys::File& file : keys.files()) {
     if (!file.is_overlay()) files.push_back(&file);
     for (const ModuleRecord& record : file.notes.module_records) types.insert(record.type());
   }
+  std::erase_if(types, [&](const std::string& type) {
+    const bool skipped = node::IsSearchModuleType(type) &&
+                         (!target.layout().has_value() ||
+                          absl::IsFailedPrecondition(CheckModuleTypes({type}, target)));
+    if (skipped) warnings->push_back(node::WarningOfSkippedIndexes(type));
+    return skipped;
+  });
+  const auto records_of = [&types](const SavedKeys::File* file) {
+    std::vector<ModuleRecord> records = file->notes.module_records;
+    std::erase_if(records, [&](const ModuleRecord& one) { return !types.contains(one.type()); });
+    return records;
+  };
   std::vector<ModuleDelivery> deliveries;
   if (types.empty() || files.empty()) return deliveries;
   const std::string saved =
@@ -53,7 +67,7 @@ absl::StatusOr<std::vector<ModuleDelivery>> PlanModuleRecords(const SavedKeys& k
     return WithAdvice(checked, "Load that module on all nodes, or add --without-module-data.");
   }
   const bool alike = std::ranges::all_of(files, [&](const SavedKeys::File* file) {
-    return file->notes.module_records == files.front()->notes.module_records;
+    return records_of(file) == records_of(files.front());
   });
   for (const backup::ShardLayout& shard : target.layout()->shards) {
     if (shard.slots.empty()) continue;
@@ -65,7 +79,7 @@ absl::StatusOr<std::vector<ModuleDelivery>> PlanModuleRecords(const SavedKeys& k
       return RefuseModuleRecords(
           saved + ". It differs between the shards, and the destination's shards have other slots");
     }
-    deliveries.push_back({shard.primary, (*twin)->notes.module_records});
+    deliveries.push_back({shard.primary, records_of(*twin)});
   }
   return deliveries;
 }

@@ -24,8 +24,10 @@ absl::Status CheckModuleTypes(const std::set<std::string>& types, const RestoreT
 // A module's records belong to a shard. So they fit if all shards have saved the same ones, or if
 // the target's shards have the same slots. FAILED_PRECONDITION otherwise. REQUIRES: `keys` has made
 // a pass.
+// Leaves out the indexes of a search module that the target lacks, with a warning.
 absl::StatusOr<std::vector<ModuleDelivery>> PlanModuleRecords(const SavedKeys& keys,
-                                                              const RestoreTarget& target);
+                                                              const RestoreTarget& target,
+                                                              std::vector<std::string>* warnings);
 
 absl::Status DeliverModuleRecords(const std::vector<ModuleDelivery>& deliveries,
                                   node::ModuleValues::Part part, const RestoreTarget& target);

@@ -47,6 +47,14 @@ absl::StatusOr<RespClient> RestoreTarget::OpenDatabase(const slots::DatabaseName
   return absl::UnavailableError(absl::StrCat("no shard has ", slots::Describe(name)));
 }
 
+ClusterWriter::Environment RestoreTarget::EnvironmentOf(const slots::DatabaseName& name) {
+  ClusterWriter::Environment environment = env_.cluster;
+  environment.open = [this, name](const HostPort&) { return OpenDatabase(name); };
+  environment.name = slots::Describe(name);
+  environment.one_server = true;
+  return environment;
+}
+
 ClusterWriter& RestoreTarget::WriterOf(const slots::DatabaseName& name) {
   constexpr size_t kWritersMax = 64;
   auto& writers = database_writers_;
@@ -57,11 +65,7 @@ ClusterWriter& RestoreTarget::WriterOf(const slots::DatabaseName& name) {
     return *writers.back().second;
   }
   if (writers.size() == kWritersMax) writers.erase(writers.begin());
-  ClusterWriter::Environment environment = env_.cluster;
-  environment.open = [this, name](const HostPort&) { return OpenDatabase(name); };
-  environment.name = slots::Describe(name);
-  environment.one_server = true;
-  return *writers.emplace_back(name, std::make_unique<ClusterWriter>(environment)).second;
+  return *writers.emplace_back(name, std::make_unique<ClusterWriter>(EnvironmentOf(name))).second;
 }
 
 absl::StatusOr<AdminClient*> RestoreTarget::Admin() {

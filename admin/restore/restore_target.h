@@ -50,7 +50,9 @@ class RestoreTarget {
   std::map<std::string, uint64_t> CountEvictions();
 
   ClusterWriter& writer() { return writer_; }
-  // The whole database is its database 0. The two last results stay valid.
+  // The whole database is its database 0.
+  ClusterWriter::Environment EnvironmentOf(const slots::DatabaseName& name);
+  // Likewise. The two last results stay valid.
   ClusterWriter& WriterOf(const slots::DatabaseName& name);
   absl::StatusOr<AdminClient*> Admin();
 

@@ -42,7 +42,8 @@ bool KeyChoice::Includes(const slots::DatabaseName& name, bool is_whole) const {
   return name == slots::DatabaseName{user, static_cast<uint32_t>(*database)};
 }
 
-absl::Status SavedKeys::Add(const SavedFile& file, int64_t now_ms) {
+absl::Status SavedKeys::Add(const SavedFile& file, const backup::ClusterRecord& record,
+                            int64_t now_ms) {
   absl::StatusOr<RdbSource> source = RdbSource::Open(file.path, RdbSource::Modules::kKeepOpaque);
   if (!source.ok()) return source.status();
   if (file.origin.has_value()) {
@@ -57,6 +58,11 @@ absl::Status SavedKeys::Add(const SavedFile& file, int64_t now_ms) {
     std::erase_if(notes->whole_databases,
                   [&](const auto& one) { return !file.origin->slots.Contains(one.slot); });
   }
+  // The log of a shard lacks the changes of indexes.
+  if (file.origin.has_value() && file.origin->state.clustered) {
+    notes->indexes.clear();
+    for (const std::string& stored : record.indexes) notes->AddIndex(stored);
+  }
   if (choice_.shifts_expiries && !notes->saved_ms.has_value()) {
     return absl::FailedPreconditionError(absl::StrCat(
         file.path, " does not say when it was saved, so its expiries cannot be shifted"));
@@ -66,13 +72,13 @@ absl::Status SavedKeys::Add(const SavedFile& file, int64_t now_ms) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<SavedKeys> SavedKeys::Open(const std::vector<SavedFile>& files,
-                                          const KeyChoice& choice, int64_t now_ms) {
+absl::StatusOr<SavedKeys> SavedKeys::Open(const SavedData& data, const KeyChoice& choice,
+                                          int64_t now_ms) {
   SavedKeys keys(choice);
   for (const bool overlays : {true, false}) {
-    for (const SavedFile& file : files) {
+    for (const SavedFile& file : data.files) {
       if ((file.origin.has_value() && file.origin->overlay) != overlays) continue;
-      if (absl::Status added = keys.Add(file, now_ms); !added.ok()) return added;
+      if (absl::Status added = keys.Add(file, data.record, now_ms); !added.ok()) return added;
     }
   }
   return keys;
@@ -162,6 +168,26 @@ std::vector<slots::WholeDatabase> SavedKeys::ChosenDatabases() const {
       const bool matched = !choice_.chooses_keys() || file.slots.Contains(database.slot);
       const bool known = std::ranges::count(chosen, database.name, &slots::WholeDatabase::name) > 0;
       if (matched && !known && choice_.Includes(database.name)) chosen.push_back(database);
+    }
+  }
+  return chosen;
+}
+
+std::vector<SavedKeys::Index> SavedKeys::ChosenIndexes() const {
+  std::vector<Index> chosen;
+  if (choice_.chooses_keys()) return chosen;
+  std::set<std::pair<int, std::string>> known;
+  for (const File& file : files_) {
+    const std::vector<slots::WholeDatabase>& records = file.notes.whole_databases;
+    for (const node::StoredIndex& index : file.notes.indexes) {
+      const auto record = std::ranges::find(records, index.database, &slots::WholeDatabase::slot);
+      const slots::WholeDatabase* const whole = record == records.end() ? nullptr : &*record;
+      if (whole == nullptr && slots::IsWholeSlot(index.database)) continue;  // Another shard's.
+      const slots::DatabaseName ordinary{.number = static_cast<uint32_t>(index.database)};
+      const slots::DatabaseName& name = whole != nullptr ? whole->name : ordinary;
+      if (choice_.Includes(name, whole != nullptr) &&
+          known.emplace(index.database, index.name()).second)
+        chosen.push_back({{static_cast<int>(name.number), index.record}, whole});
     }
   }
   return chosen;

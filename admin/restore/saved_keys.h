@@ -73,10 +73,14 @@ class SavedKeys {
     const node::Entry& entry;                     // With its shifted deadlines.
     std::optional<slots::Slot> hash_slot;         // Absent in a whole database.
   };
+  struct Index {
+    node::StoredIndex stored;                     // With the number of its database.
+    const slots::WholeDatabase* whole = nullptr;  // As in Key.
+  };
   using Visit = absl::FunctionRef<absl::Status(const Key&)>;
 
-  static absl::StatusOr<SavedKeys> Open(const std::vector<SavedFile>& files,
-                                        const KeyChoice& choice, int64_t now_ms);
+  static absl::StatusOr<SavedKeys> Open(const SavedData& data, const KeyChoice& choice,
+                                        int64_t now_ms);
 
   // Visits each chosen key that has not expired, file by file. Stops at the first error.
   absl::Status ForEach(Visit visit);
@@ -88,11 +92,13 @@ class SavedKeys {
   bool HasChosenDatabase() const;
   std::vector<slots::WholeDatabase> ChosenDatabases() const;
   LibraryTexts ChosenLibraries() const;
+  // Those of the chosen databases, unless keys are chosen. The first file with a name counts.
+  std::vector<Index> ChosenIndexes() const;
 
  private:
   explicit SavedKeys(KeyChoice choice) : choice_(std::move(choice)) {}
 
-  absl::Status Add(const SavedFile& file, int64_t now_ms);
+  absl::Status Add(const SavedFile& file, const backup::ClusterRecord& record, int64_t now_ms);
   bool Matches(std::string_view key) const;
   // Absent if the key is not chosen.
   std::optional<Key> Choose(File& file, int database, const node::Entry& entry) const;

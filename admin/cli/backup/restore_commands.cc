@@ -103,6 +103,7 @@ void DescribeRestore(const RestoreReport& report, const RestoreOptions& options,
           "user with +serverbackup, and --to-rdb writes them to files.");
   out->Count("libraries", report.libraries,
              absl::StrCat("Function libraries: ", report.libraries, "."));
+  out->Count("indexes", report.indexes, absl::StrCat("Search indexes: ", report.indexes, "."));
   out->Count("new_databases", report.new_databases,
              absl::StrCat("New whole databases: ", report.new_databases, "."));
   out->Count("users", report.users,

@@ -37,6 +37,12 @@ std::vector<std::string> NotesOfForecast(const std::string& evicted) {
   return {"warning: " + evicted};
 }
 
+DryRun WithIndexSteps(DryRun run, const IndexReport& indexes) {
+  for (const std::string& index : indexes.created) run.steps.push_back("create " + index);
+  for (const std::string& warning : indexes.warnings) run.notes.push_back("warning: " + warning);
+  return run;
+}
+
 int RunImportFile(const Invocation& cli, const ImportArguments& args) {
   if (args.options.mirror || args.options.verify || !args.rate_limit.empty()) {
     return cli.Fail(absl::InvalidArgumentError(
@@ -57,13 +63,17 @@ int RunImportFile(const Invocation& cli, const ImportArguments& args) {
   line.Close();
   if (!done.ok()) return FailCopy(cli, done.status());
   if (cli.dry_run)
-    return DryRun{{StrCat("copy ", Counted(done->copied, "key"), " from ", args.other)},
-                  NotesOfForecast(done->eviction_forecast)}
+    return WithIndexSteps({{StrCat("copy ", Counted(done->copied, "key"), " from ", args.other)},
+                           NotesOfForecast(done->eviction_forecast)},
+                          done->indexes)
         .Show(cli);
   if (done->evicted > 0)
     cli.environment.err(absl::StrCat("Warning: ", DescribeEvictions(done->evicted), ".\n"));
   for (const std::string& warning : done->replica_warnings)
     cli.environment.err(absl::StrCat("Warning: ", warning, "\n"));
+  for (const std::string& warning : done->indexes.warnings) cli.environment.err(warning + "\n");
+  for (const std::string& index : done->indexes.created)
+    cli.ForText().out("Created " + index + ".\n");
   cli.environment.out(
       cli.json ? absl::StrFormat("{\"copied\": %d, \"expired\": %d}\n", done->copied, done->expired)
                : absl::StrFormat("Copied %d keys from %s, and left out %d that had expired.\n",
@@ -104,7 +114,7 @@ DryRun DescribeCopy(const ImportOptions& options, const ImportResult& result) {
   if (result.removed > 0)
     run.steps.push_back(StrCat("delete ", Counted(result.removed, "key"), " from ", destination));
   if (!options.once) run.steps.emplace_back("copy all changes until Ctrl-C");
-  return run;
+  return WithIndexSteps(std::move(run), result.indexes);
 }
 
 int RunCopy(const Invocation& cli, const ImportArguments& args) {

@@ -138,12 +138,14 @@ int ReportImport(const Invocation& cli, const ImportOptions& options, const Impo
   const std::vector<std::string> doubts = DoubtsAboutImport(result);
   std::vector<std::string> warnings = NotesAboutImport(options, result);
   warnings.insert(warnings.end(), doubts.begin(), doubts.end());
+  warnings.insert(warnings.end(), result.indexes.warnings.begin(), result.indexes.warnings.end());
   for (const std::string& warning : warnings) cli.environment.err(warning + "\n");
   const Differences found = result.differences.value_or(Differences());
   const bool verified = options.verify && found.empty() && !result.late_write.has_value();
   std::string text;
   if (result.removed > 0)
     text = absl::StrCat("Deleted ", Counted(result.removed, "key"), " that the source lacks.\n");
+  for (const std::string& index : result.indexes.created) text += "Created " + index + ".\n";
   if (!found.empty()) {
     text += DifferencesText(found);
   } else if (verified) {
@@ -157,6 +159,7 @@ int ReportImport(const Invocation& cli, const ImportOptions& options, const Impo
                {"removed", result.removed},  {"evicted", result.evicted},
                {"followed", result.tracked}, {"still_written", result.late_write.has_value()},
                {"verified", verified},       {"warnings", warnings}};
+  json["indexes"] = result.indexes.created.size();
   if (options.verify) json["differences"] = DifferencesJson(found);
   cli.environment.out(cli.json ? DumpOnOneLine(json) + "\n" : text);
   return options.verify && !verified ? kExitFailed : kExitOk;

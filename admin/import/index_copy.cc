@@ -1,0 +1,177 @@
+#include "admin/import/index_copy.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "admin/import/index_info.h"
+#include "admin/import/source.h"
+#include "admin/resp/cause.h"
+#include "node/resp/split_args.h"
+#include "slots/base/status_macros.h"
+
+namespace slotmesh::admin {
+namespace {
+
+// A server lists only the databases that have keys. These are asked for indexes in any case.
+constexpr int kDatabasesAskedForIndexes = 16;
+constexpr absl::Duration kIndexPatience = absl::Seconds(30);
+constexpr absl::Duration kIndexRetry = absl::Milliseconds(200);
+
+absl::StatusOr<node::ReplyValue> AskAboutIndex(RespClient& client,
+                                               const std::vector<std::string>& words) {
+  ASSIGN_OR_RETURN(node::ReplyValue reply, client.Ask(words));
+  if (!reply.is_error()) return reply;
+  return IsTransientError(reply.text) ? TransientRefusalOf(reply.text) : RefusalOf(reply.text);
+}
+
+absl::StatusOr<std::vector<std::string>> ReadDefinition(RespClient& client,
+                                                        const std::string& name) {
+  ASSIGN_OR_RETURN(const node::ReplyValue info, AskAboutIndex(client, {"FT.INFO", name}));
+  return DefinitionOfInfo(name, info);
+}
+
+void WarnAboutIndex(std::string warning, IndexReport* report) {
+  if (std::ranges::count(report->warnings, warning) == 0)
+    report->warnings.push_back(std::move(warning));
+}
+
+std::string IndexInDatabase(const std::string& name, int database) {
+  return absl::StrCat("the search index ", node::QuoteArg(name),
+                      database == 0 ? "" : absl::StrCat(" of database ", database));
+}
+
+std::string IndexCommandLines(const node::IndexRecord& record) {
+  return absl::StrJoin(node::IndexCommands(record),
+                       " and then: ", [](std::string* text, const auto& words) {
+                         *text += node::CommandLine(words);
+                       });
+}
+
+absl::StatusOr<std::set<int>> DatabasesWithIndexes(const CopySide& source, RespClient& client) {
+  ASSIGN_OR_RETURN(const node::ReplyValue list, client.Ask({"FT._LIST"}));
+  // Each server without search has its own words for that.
+  if (list.is_error() && list.text.starts_with("ERR ")) return std::set<int>();
+  ASSIGN_OR_RETURN(const node::ReplyValue info, client.Ask({"INFO", "server"}));
+  // RediSearch indexes only database 0, but shows those indexes in every database.
+  if (!absl::StrContains(info.text, "slotmesh_version:") &&
+      !absl::StrContains(info.text, "valkey_version:"))
+    return std::set<int>{0};
+  ASSIGN_OR_RETURN(std::set<int> databases, source.Databases());
+  for (int database = 0; database < kDatabasesAskedForIndexes; ++database)
+    databases.insert(database);
+  return databases;
+}
+
+absl::Status ReadAllIndexes(const CopySide& source, std::vector<node::StoredIndex>* indexes,
+                            IndexReport* report) {
+  const std::vector<HostPort> primaries = source.Primaries();
+  ASSIGN_OR_RETURN(RespClient client,
+                   source.open()(primaries.empty() ? source.seed() : primaries[0]));
+  ASSIGN_OR_RETURN(const std::set<int> databases, DatabasesWithIndexes(source, client));
+  for (const int database : databases) {
+    if (database != 0) {
+      ASSIGN_OR_RETURN(const node::ReplyValue selected,
+                       client.Ask({"SELECT", absl::StrCat(database)}));
+      if (selected.is_error()) continue;
+    }
+    ASSIGN_OR_RETURN(const node::ReplyValue list, AskAboutIndex(client, {"FT._LIST"}));
+    for (const node::ReplyValue& name : list.elements) {
+      auto words = ReadDefinition(client, name.text);
+      // The late reply would answer the next request.
+      if (absl::IsDeadlineExceeded(words.status())) return words.status();
+      if (words.ok()) {
+        indexes->push_back({database, {*std::move(words)}});
+      } else {
+        WarnAboutIndex(absl::StrCat("Cannot recreate ", IndexInDatabase(name.text, database), ": ",
+                                    words.status().message(), ". Create it with FT.CREATE."),
+                       report);
+      }
+    }
+  }
+  return absl::OkStatus();
+}
+
+// Returns false if the destination has the same index already. A repeated call completes the work.
+absl::StatusOr<bool> WriteIndex(const node::StoredIndex& index,
+                                const ClusterWriter::Environment& destination,
+                                IndexCopyOptions options) {
+  ASSIGN_OR_RETURN(RespClient client, destination.open(destination.member));
+  if (index.database != 0)
+    RETURN_IF_ERROR(AskAboutIndex(client, {"SELECT", absl::StrCat(index.database)}).status());
+  ASSIGN_OR_RETURN(const node::ReplyValue list, AskAboutIndex(client, {"FT._LIST"}));
+  std::vector<std::vector<std::string>> commands = node::IndexCommands(index.record);
+  bool same = false;
+  if (std::ranges::count(list.elements, index.name(), &node::ReplyValue::text) > 0) {
+    ASSIGN_OR_RETURN(const std::vector<std::string> own, ReadDefinition(client, index.name()));
+    same = own == index.record.words;
+    if (same) {
+      commands.erase(commands.begin());
+    } else if (options.replace) {
+      commands.insert(commands.begin(), std::vector<std::string>{"FT.DROPINDEX", index.name()});
+    } else {
+      return absl::AlreadyExistsError(
+          "the destination keeps another of that name without --replace");
+    }
+  }
+  if (options.dry_run) return !same;
+  for (std::vector<std::string>& words : commands) {
+    if (options.replace && words[0] == "FT.ALIASADD") words[0] = "FT.ALIASUPDATE";
+    absl::Status done = AskAboutIndex(client, words).status();
+    const bool keeps_alias = same && absl::StrContains(ReplyIn(done), "Alias already exists");
+    if (!done.ok() && !keeps_alias) return done;
+  }
+  return !same;
+}
+
+}  // namespace
+
+std::vector<node::StoredIndex> ReadIndexes(const CopySide& source, IndexReport* report) {
+  std::vector<node::StoredIndex> indexes;
+  if (const absl::Status read = ReadAllIndexes(source, &indexes, report); !read.ok()) {
+    WarnAboutIndex(
+        absl::StrCat("Search indexes may be missing, because the source does not list them: ",
+                     read.message(), "."),
+        report);
+  }
+  if (!indexes.empty()) {
+    WarnAboutIndex("FT.INFO shows no aliases of search indexes. Add them with FT.ALIASADD.",
+                   report);
+  }
+  return indexes;
+}
+
+std::string DescribeIndex(const node::StoredIndex& index,
+                          const ClusterWriter::Environment& destination) {
+  return IndexInDatabase(index.name(), index.database) +
+         (destination.one_server ? " of " + destination.name : "");
+}
+
+void CopyIndex(const node::StoredIndex& index, const ClusterWriter::Environment& destination,
+               IndexCopyOptions options, IndexReport* report) {
+  const absl::Time end = destination.now() + kIndexPatience;
+  absl::StatusOr<bool> created = WriteIndex(index, destination, options);
+  while (absl::IsUnavailable(created.status()) && destination.now() < end) {
+    destination.sleep(kIndexRetry);
+    created = WriteIndex(index, destination, options);
+  }
+  if (!created.ok()) {
+    WarnAboutIndex(absl::StrCat("Cannot recreate ", DescribeIndex(index, destination), ": ",
+                                created.status().message(),
+                                ". Its definition is: ", IndexCommandLines(index.record)),
+                   report);
+  } else if (*created) {
+    report->created.insert(DescribeIndex(index, destination));
+  }
+}
+
+void AdviseIndex(const node::StoredIndex& index, IndexReport* report) {
+  WarnAboutIndex(
+      absl::StrCat("If the destination lacks ", IndexInDatabase(index.name(), index.database),
+                   ", run: ", IndexCommandLines(index.record)),
+      report);
+}
+
+}  // namespace slotmesh::admin

@@ -1,0 +1,93 @@
+#include "node/search/definitions/index_edits.h"
+
+#include <utility>
+
+#include "node/resp/errors.h"
+#include "node/search/parser/definition_words.h"
+#include "slots/base/status_macros.h"
+
+namespace slotmesh::node::search {
+namespace {
+
+std::vector<std::string_view> ViewsOfWords(const std::vector<std::string>& words) {
+  return {words.begin(), words.end()};
+}
+
+bool EraseAlias(DatabaseIndexes& indexes, const std::string& alias) {
+  for (auto& [name, record] : indexes) {
+    if (record.aliases.erase(alias) > 0) return true;
+  }
+  return false;
+}
+
+absl::Status InsertAlias(DatabaseIndexes& indexes, const std::string& alias,
+                         const std::string& index) {
+  const auto found = indexes.find(index);
+  if (found == indexes.end()) return WireStatus("Unknown index name (or name is an alias itself)");
+  if (indexes.contains(alias)) return WireStatus("Alias conflicts with an existing index name");
+  if (FindRecord(indexes, alias) != nullptr) return WireStatus("Alias already exists");
+  found->second.aliases.insert(alias);
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::StatusOr<Definition> DefinitionOf(const IndexRecord& record) {
+  return ParseDefinition(ViewsOfWords(record.words));
+}
+
+const IndexRecord* FindRecord(const DatabaseIndexes& indexes, const std::string& name) {
+  for (const auto& [own_name, record] : indexes) {
+    if (own_name == name || record.aliases.contains(name)) return &record;
+  }
+  return nullptr;
+}
+
+IndexEdit CreateIndex(const Definition& definition) {
+  return [words = DefinitionWords(definition)](DatabaseIndexes& indexes) {
+    if (FindRecord(indexes, words[0]) != nullptr) return WireStatus("Index already exists");
+    indexes[words[0]].words = words;
+    return absl::OkStatus();
+  };
+}
+
+IndexEdit AlterIndex(std::vector<std::string> words) {
+  return [words = std::move(words)](DatabaseIndexes& indexes) -> absl::Status {
+    const IndexRecord* const record = FindRecord(indexes, words[0]);
+    if (record == nullptr) return WireStatus(kUnknownIndex);
+    ASSIGN_OR_RETURN(const Definition before, DefinitionOf(*record));
+    ASSIGN_OR_RETURN(const Definition after, AlterDefinition(before, ViewsOfWords(words)));
+    indexes[before.name].words = DefinitionWords(after);
+    return absl::OkStatus();
+  };
+}
+
+IndexEdit DropIndex(std::string name) {
+  return [name = std::move(name)](DatabaseIndexes& indexes) {
+    const IndexRecord* const record = FindRecord(indexes, name);
+    if (record == nullptr) return WireStatus(kUnknownIndex);
+    indexes.erase(indexes.find(record->words[0]));
+    return absl::OkStatus();
+  };
+}
+
+IndexEdit AddAlias(std::string alias, std::string index) {
+  return [alias = std::move(alias), index = std::move(index)](DatabaseIndexes& indexes) {
+    return InsertAlias(indexes, alias, index);
+  };
+}
+
+IndexEdit UpdateAlias(std::string alias, std::string index) {
+  return [alias = std::move(alias), index = std::move(index)](DatabaseIndexes& indexes) {
+    EraseAlias(indexes, alias);
+    return InsertAlias(indexes, alias, index);
+  };
+}
+
+IndexEdit DeleteAlias(std::string alias) {
+  return [alias = std::move(alias)](DatabaseIndexes& indexes) {
+    return EraseAlias(indexes, alias) ? absl::OkStatus() : WireStatus("Alias does not exist");
+  };
+}
+
+}  // namespace slotmesh::node::search

@@ -1,0 +1,37 @@
+// The edits of a database's indexes that commands make. Indexes and aliases share one set of names.
+//
+// Pure functions. An edit owns its arguments, and its error is ready for a reply.
+#ifndef SLOTMESH_NODE_SEARCH_DEFINITIONS_INDEX_EDITS_H_
+#define SLOTMESH_NODE_SEARCH_DEFINITIONS_INDEX_EDITS_H_
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "node/keyspace/index_records.h"
+#include "node/search/parser/definition.h"
+
+namespace slotmesh::node::search {
+
+// Redis OM compares the whole text.
+inline constexpr std::string_view kUnknownIndex = "Unknown index name";
+
+absl::StatusOr<Definition> DefinitionOf(const IndexRecord& record);
+// The index that has this name or alias, or null.
+const IndexRecord* FindRecord(const DatabaseIndexes& indexes, const std::string& name);
+
+IndexEdit CreateIndex(const Definition& definition);
+// `words` are those of FT.ALTER, from the index's name on.
+IndexEdit AlterIndex(std::vector<std::string> words);
+// Also removes the index's aliases.
+IndexEdit DropIndex(std::string name);
+
+IndexEdit AddAlias(std::string alias, std::string index);
+// Adds the alias, or takes it from another index.
+IndexEdit UpdateAlias(std::string alias, std::string index);
+IndexEdit DeleteAlias(std::string alias);
+
+}  // namespace slotmesh::node::search
+
+#endif  // SLOTMESH_NODE_SEARCH_DEFINITIONS_INDEX_EDITS_H_
