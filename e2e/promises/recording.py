@@ -137,6 +137,9 @@ def _fill_base(cluster: Cluster) -> None:
     _write_whole(first, _MOVED, {key: _SMALL[key] for key in ("fields expire", "stream")})
     with whole.connect(first, _PRIVATE) as connection:
         connection.call("FUNCTION", "LOAD", _TENANT_LIBRARY)
+        connection.call("FT.CREATE", "own", "PREFIX", 1, "in ", "SCHEMA", "increment of", "TAG")
+    first.call("FT.CREATE", "stored", "SCHEMA", "field", "TEXT", "n", "NUMERIC", "SORTABLE")
+    first.call("FT.ALIASADD", "alias", "stored")
 
 
 def _fill_increment(cluster: Cluster) -> None:

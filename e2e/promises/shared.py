@@ -40,12 +40,22 @@ def _libraries(node: Node, name: whole.Name) -> list[str]:
         return sorted(library[1].decode() for library in connection.call("FUNCTION", "LIST"))
 
 
+def _search_indexes(node: Node) -> dict[str, typing.Any]:
+    """The number of documents under each name or alias that exists."""
+    with node.connect() as ordinary, whole.connect(node, TENANT) as tenant:
+        replies = {name: connection.try_call("FT.SEARCH", name, "*", "LIMIT", 0, 0)
+                   for name, connection in (("alias", ordinary), ("own", tenant))}
+    return {f"search index {name}": reply[0] for name, reply in replies.items()
+            if not isinstance(reply, RespError)}
+
+
 def config(node: Node) -> dict[str, typing.Any]:
-    """Logins with their rights, settings, and namespaces. Call whole.prepare() first."""
+    """Logins with their rights, settings, namespaces and indexes. Call whole.prepare() first."""
     return {
         **{f"login {login}": _rights(node, *login.split()) for login in _LOGINS},
         **{f"setting {name}": node.call("CONFIG", "GET", name)[1].decode() for name in _SETTINGS},
         **{f"libraries in {name}": _libraries(node, name) for name in (whole.Name(0), TENANT)},
+        **_search_indexes(node),
     }
 
 
