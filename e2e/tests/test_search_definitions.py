@@ -21,7 +21,7 @@ Call = Callable[..., Any]
 
 
 def names(call: Call) -> list[str]:
-    return [name.decode() if isinstance(name, bytes) else name for name in call("FT._LIST")]
+    return call("FT._LIST")
 
 
 def count(call: Call, index: str = "alias", query: str = "@kind:{a}") -> int:
@@ -54,6 +54,7 @@ class StandaloneIndexesTest(BackupTest):
         fill(self.in_database(node, 2))
         self.in_database(node, 2)("FT.ALTER", "alias", "SCHEMA", "ADD", "price", "NUMERIC")
         fill(node.call)
+        node.call("EVAL", "for i = 1, 20000 do redis.call('HSET', 'p:' .. i, 'kind', i) end", 0)
         node.call("FT.DROPINDEX", "shop", "DD")
         node.call("SET", "plain", 1)
         for preamble in (None, "no", "yes"):
@@ -125,6 +126,19 @@ class StandaloneIndexesTest(BackupTest):
             self.assertEqual(node.call("GETDEL", "k"), b"v")
         path.write_bytes(file_with_module_data("otherType"))
         self.assertRaises(RespError, node.call, "DEBUG", "RELOAD", "NOSAVE")
+
+    def test_a_user_neither_sees_nor_changes_an_index_of_other_keys(self) -> None:
+        node = self.standalone()
+        fill(node.call)
+        node.call("ACL", "SETUSER", "app", "on", ">word", "~own:*", "+@all")
+        call = self.in_database(node, 0)
+        call("AUTH", "app", "word")
+        call("FT.CREATE", "own", "PREFIX", 1, "own:", "SCHEMA", "kind", "TAG")
+        self.assertEqual(names(call), ["own"])
+        for request in ("CREATE all SCHEMA kind TAG", "ALTER shop SCHEMA ADD n NUMERIC",
+                        "DROPINDEX alias", "ALIASADD mine shop", "ALIASUPDATE alias own",
+                        "ALIASDEL alias"):
+            self.assertRaisesRegex(RespError, "^NOPERM", call, *f"FT.{request}".split())
 
     def test_json_indexes_need_the_built_in_json(self) -> None:
         node = self.standalone()

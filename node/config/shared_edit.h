@@ -42,7 +42,6 @@ struct SharedOutcome {
   std::string user_rules = {};  // Without passwords.
   uint32_t user_passwords = 0;
   bool created_user = false;
-  bool repeated = false;  // Another node has just made the same edit of indexes.
 };
 
 }  // namespace slotmesh::node

@@ -121,7 +121,6 @@ absl::StatusOr<PlannedChange> SharedIndexes::Plan(int database, const IndexEdit&
   const absl::StatusOr<DatabaseIndexes> edited = records_.Edited(database, edit);
   if (!edited.ok()) {
     if (!TakeRepetition(database, edit)) return edited.status();
-    planned.outcome.repeated = true;
     return planned;
   }
   RETURN_IF_ERROR(CheckUserBytes(database, *edited));

@@ -44,7 +44,7 @@ class SharedIndexesTest : public testing::Test {
     if (!planned.ok()) return std::string(planned.status().message());
     picture_.config.stored = std::make_shared<SharedConfig>(stored().With(planned->change, {}));
     shared_.Follow(picture_, 0);
-    return planned->outcome.repeated ? "repeated" : "OK";
+    return planned->change.empty() ? "repeated" : "OK";
   }
 
   const SharedConfig& stored() const { return *picture_.config.stored; }

@@ -1,0 +1,162 @@
+#include "node/search/commands/definition_handlers.h"
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "node/resp/errors.h"
+#include "node/search/commands/index_checks.h"
+#include "node/search/commands/search.h"
+#include "node/search/commands/search_handlers.h"
+#include "node/search/definitions/index_edits.h"
+#include "node/search/parser/definition_words.h"
+#include "node/search/parser/limits.h"
+#include "slots/base/strings.h"
+
+namespace slotmesh::node::search {
+namespace {
+
+// Replies with an error unless the command may change the indexes with these names or aliases.
+bool MayEditOrReply(CommandContext& ctx, Args names) {
+  const SearchFamily& family = ctx.family<SearchFamily>();
+  if (family.shared != nullptr && !ctx.may_block()) {
+    ctx.reply().Error(
+        "ERR In a cluster, a transaction, script, module or file cannot change indexes");
+    return false;
+  }
+  for (const std::string_view name : names) {
+    const auto definition = family.catalog.Find(ctx.client().database, name);
+    if (definition != nullptr && !MayUseIndexOrReply(ctx, *definition, AclAccess::kRead))
+      return false;
+  }
+  return true;
+}
+
+// Replies now or later. Returns true if the caller must journal the edit.
+bool EditAndReply(Engine& engine, SharedChanges* shared, Client& client, const IndexEdit& edit) {
+  if (shared != nullptr) {
+    const BlockedClients::Ticket ticket = engine.blocked.Block(client);
+    shared->EditIndexes(client.database, edit, [&engine, ticket](const auto& outcome) {
+      engine.blocked.Complete(ticket, [&](Client& waiter) {
+        outcome.ok() ? waiter.reply().Ok() : waiter.reply().Error(outcome.status());
+      });
+    });
+    return false;
+  }
+  IndexRecords& records = engine.keyspace.index_records();
+  absl::StatusOr<DatabaseIndexes> edited = records.Edited(client.database, edit);
+  if (!edited.ok()) {
+    client.reply().Error(edited.status());
+    return false;
+  }
+  records.Replace(client.database, *std::move(edited));
+  client.reply().Ok();
+  return true;
+}
+
+void RunEdit(CommandContext& ctx, const IndexEdit& edit, Args effect) {
+  if (!EditAndReply(ctx.engine(), ctx.family<SearchFamily>().shared, ctx.client(), edit)) return;
+  ctx.MarkChanged();
+  ctx.Effect(effect, kNoSlot);
+}
+
+// The handler may have returned by now, and the node may have become a replica.
+void DropAfterDocuments(Engine& engine, SharedChanges* shared, Client& client,
+                        const std::string& name) {
+  const std::string_view effect[] = {"FT.DROPINDEX", name};
+  if (engine.running.client == &client)
+    return RunEdit(*engine.running.context, DropIndex(name), effect);
+  if (shared == nullptr && engine.replication.is_replica)
+    return client.reply().Error(errors::kReadOnly);
+  if (!EditAndReply(engine, shared, client, DropIndex(name))) return;
+  {
+    const JournalScope unit(engine.journal);
+    engine.journal.Append({.database = client.database, .origin = Origin::kClient, .argv = effect});
+  }
+  ++engine.stats.keyspace_changes;
+  client.has_unsent_write = true;
+  client.write_offset = engine.journal.offset();
+}
+
+// `option` reverses `deletes_by_default`. redis-py sends an empty word for no option.
+void RunDrop(CommandContext& ctx, Args args, std::string_view option, bool deletes_by_default) {
+  const bool has_option = args.size() > 2 && !args[2].empty();
+  if (args.size() > 3 || (has_option && !EqualsIgnoreCase(args[2], option)))
+    return ctx.reply().Error(WireStatus("Unknown argument"));
+  if (!MayEditOrReply(ctx, {args[1]})) return;
+  const SearchFamily& family = ctx.family<SearchFamily>();
+  const auto definition = family.catalog.Find(ctx.client().database, args[1]);
+  if (definition == nullptr || has_option == deletes_by_default)
+    return RunEdit(ctx, DropIndex(std::string(args[1])), {"FT.DROPINDEX", args[1]});
+  // The index stays if the deletion fails, so that the client can repeat the command.
+  DeleteDocuments(ctx, definition, [&engine = ctx.engine(), &family, definition](Client& client) {
+    DropAfterDocuments(engine, family.shared, client, definition->name);
+  });
+}
+
+void RunAliasEdit(CommandContext& ctx, Args args, IndexEdit (*edit)(std::string, std::string)) {
+  if (args[1].size() > kNameBytesMax)
+    return ctx.reply().Error(StrCat("ERR An alias has at most ", kNameBytesMax, " bytes"));
+  if (MayEditOrReply(ctx, args.subspan(1)))
+    RunEdit(ctx, edit(std::string(args[1]), std::string(args[2])), args);
+}
+
+}  // namespace
+
+Flag DefinitionFlags(void* family, const Client& client, Flag row, Args /*args*/) {
+  // On the single port, a write creates its database.
+  if (static_cast<const SearchFamily*>(family)->shared == nullptr || client.single_port) return row;
+  return static_cast<Flag>(static_cast<uint64_t>(row) & ~static_cast<uint64_t>(Flag::kWrite)) |
+         Flag::kMayReplicate;
+}
+
+void FtCreate(CommandContext& ctx, Args args) {
+  const absl::StatusOr<Definition> definition = ParseDefinition(args.subspan(1));
+  if (!definition.ok()) return ctx.reply().Error(definition.status());
+  if (!MayEditOrReply(ctx, {}) || !MayUseIndexOrReply(ctx, *definition, AclAccess::kRead)) return;
+  if (!IsReplayed(ctx.origin()) && !CanReadDocumentsOrReply(ctx, *definition)) return;
+  const std::vector<std::string> words = DefinitionWords(*definition);
+  std::vector<std::string_view> effect = {"FT.CREATE"};
+  effect.insert(effect.end(), words.begin(), words.end());
+  RunEdit(ctx, CreateIndex(*definition), effect);
+}
+
+void FtAlter(CommandContext& ctx, Args args) {
+  if (MayEditOrReply(ctx, {args[1]}))
+    RunEdit(ctx, AlterIndex({args.begin() + 1, args.end()}), args);
+}
+
+void FtDropIndex(CommandContext& ctx, Args args) {
+  RunDrop(ctx, args, "DD", /*deletes_by_default=*/false);
+}
+
+void FtDrop(CommandContext& ctx, Args args) {
+  RunDrop(ctx, args, "KEEPDOCS", /*deletes_by_default=*/true);
+}
+
+void FtAliasAdd(CommandContext& ctx, Args args) { RunAliasEdit(ctx, args, &AddAlias); }
+
+void FtAliasUpdate(CommandContext& ctx, Args args) { RunAliasEdit(ctx, args, &UpdateAlias); }
+
+void FtAliasDel(CommandContext& ctx, Args args) {
+  if (MayEditOrReply(ctx, {args[1]})) RunEdit(ctx, DeleteAlias(std::string(args[1])), args);
+}
+
+void FtList(CommandContext& ctx, Args /*args*/) {
+  const int database = ctx.client().database;
+  std::vector<std::string_view> names;
+  for (const auto& [name, record] : ctx.keyspace().index_records().In(database)) {
+    const auto definition = ctx.family<SearchFamily>().catalog.Find(database, name);
+    if (definition == nullptr || MayUseIndex(ctx, *definition, AclAccess::kRead))
+      names.push_back(name);
+  }
+  ctx.reply().Set(names.size());
+  for (const std::string_view name : names) {
+    const bool fits_line = name.find_first_of("\r\n") == std::string_view::npos;
+    fits_line ? ctx.reply().Simple(name) : ctx.reply().Bulk(name);
+  }
+}
+
+}  // namespace slotmesh::node::search
