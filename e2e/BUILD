@@ -8,7 +8,7 @@ filegroup(
     name = "all_files",
     srcs = glob(
         ["**"],
-        exclude = ["clients/node_modules/**"],
+        exclude = ["clients/**/node_modules/**"],
     ),
 )
 

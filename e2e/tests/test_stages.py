@@ -54,14 +54,15 @@ class Checkout(unittest.TestCase):
 
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve() / "checkout"
-        for folder in (".ci", "bin", "bazel/changes", "e2e/clients"):
+        for folder in (".ci", "bin", "bazel/changes", "e2e/clients/search"):
             (self.root / folder).mkdir(parents=True)
         for name in REAL:
             shutil.copy(Path(ROOT, name), self.root / name)
         for name, body in FAKES.items():
             (self.root / name).write_text(PROLOGUE + body)
             (self.root / name).chmod(0o755)
-        (self.root / "e2e/clients/package-lock.json").touch()
+        for folder in ("e2e/clients", "e2e/clients/search"):
+            (self.root / folder / "package-lock.json").touch()
 
     def run_script(self, line, **variables):
         """Returns the exit code and the last line."""
@@ -90,7 +91,7 @@ class StagesTest(Checkout):
     def test_a_plain_run_installs_and_runs_only_core_and_names_the_other_stages(self):
         self.assertEqual(self.run_script("test"), (0, "101 passed, 0 failed"))
         self.assertEqual(self.calls(r"\S*packages.txt"), ["bazel/packages.txt", "e2e/packages.txt"])
-        self.assertEqual(self.calls("bazel/lint|kubernetes|build_release"), [])
+        self.assertEqual(self.calls("bazel/lint|kubernetes|redisvl|build_release"), [])
         self.assertEqual(self.calls("--build_tests_only .*filters=(.*)"), ["-lint //..."])
         self.assertEqual(self.e2e_runs(), ["--stage=core"])
         others = re.findall(r"\n +(\w+)", self.output.partition("Other stages")[2])

@@ -1,0 +1,1 @@
+"""Random writes and queries of search, checked against a plain scan."""
