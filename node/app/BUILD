@@ -45,6 +45,7 @@ cc_folder(
         "//node/registry",
         "//node/replication",
         "//node/resp",
+        "//node/search/commands",
         "//node/snapshot",
         "//node/stats",
         "//node/tls",

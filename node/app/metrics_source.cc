@@ -164,7 +164,7 @@ std::vector<admin::CertificateMetrics> GatherCertificates(const Engine& engine) 
 
 }  // namespace
 
-admin::MetricsSnapshot GatherMetrics(MetricsSources sources) {
+admin::MetricsSnapshot GatherMetrics(MetricsSources sources, const admin::SearchMetrics& search) {
   const Engine& engine = sources.engine;
   const ServerStats& stats = engine.stats;
   const KeyspaceStats& keys = engine.keyspace.stats();
@@ -203,6 +203,7 @@ admin::MetricsSnapshot GatherMetrics(MetricsSources sources) {
       .keyspace_misses = keys.misses,
       .discarded_bytes = sources.replication.discarded().bytes,
       .discarded_commands = sources.replication.discarded().commands,
+      .search = search,
       .persistence = GatherPersistence(engine, sources.persistence),
       .backup = GatherBackup(sources.backups.Status()),
       .replication = GatherReplication(engine, sources.replication),

@@ -26,7 +26,7 @@ struct MetricsSources {
   std::optional<admin::ClusterMetrics> cluster;  // Empty outside cluster mode.
 };
 
-admin::MetricsSnapshot GatherMetrics(MetricsSources sources);
+admin::MetricsSnapshot GatherMetrics(MetricsSources sources, const admin::SearchMetrics& search);
 
 }  // namespace slotmesh::node
 

@@ -52,6 +52,21 @@ void LogOwnUsers(const Engine& engine, Log& log) {
 
 }  // namespace
 
+absl::Status Node::Parts::AddSearch() {
+  // FT.DROPINDEX DD deletes keys, for which clients may wait.
+  const auto post = [this](std::function<void()> task) {
+    executor.Post([this, task = std::move(task)] {
+      task();
+      dispatcher.ServeReadyKeys();
+    });
+  };
+  search = std::make_unique<BuiltInSearch>(
+      engine, listener, log, search::Scheduler::Host{engine.clock, post, Delayer()}, cluster.get());
+  server_family.write_search_info = [this](InfoText& text) { search->WriteInfo(text); };
+  memory_limit.AddUncounted([this] { return search->uncounted_bytes(); });
+  return modules.part<modules::BuiltInFamilies>().Add(search->AsExtension());
+}
+
 absl::Status Node::Parts::AddFamilies() {
   for (const absl::Span<const CommandSpec> rows : DataCommandFamilies()) {
     const absl::Status status = registry.AddFamily(rows, nullptr);
@@ -60,6 +75,7 @@ absl::Status Node::Parts::AddFamilies() {
   for (ExtensionFamily& family : ExtensionFamilies()) {
     RETURN_IF_ERROR(modules.part<modules::BuiltInFamilies>().Add(std::move(family)));
   }
+  RETURN_IF_ERROR(AddSearch());
   const std::pair<absl::Span<const CommandSpec>, void*> families[] = {
       {GenericCommands(), &generic_family},
       {MigrateCommands(), &migrate_family},
@@ -195,7 +211,7 @@ admin::MetricsSnapshot Node::Parts::Metrics() const {
     sources.node_id = cluster->id().ToHex();
     sources.cluster = cluster->Metrics();
   }
-  return GatherMetrics(std::move(sources));
+  return GatherMetrics(std::move(sources), search->Metrics());
 }
 
 admin::HttpRoutes Node::Parts::Pages() {
@@ -544,6 +560,7 @@ int Node::Run() {
   parts_->server.Stop();
   parts_->data_files.Close();
   parts_->http.reset();
+  parts_->search->Stop();
   parts_->cluster.reset();
   parts_->keyspace.LeaveToSystem();
   parts_->env.log.Warning("slotmesh is now ready to exit, bye bye...");

@@ -15,6 +15,7 @@
 #include "functions/functions.h"
 #include "modules/modules.h"
 #include "modules/net/asio_descriptors.h"
+#include "node/app/built_in_search.h"
 #include "node/app/console_routes.h"
 #include "node/app/cron.h"
 #include "node/app/defragmentation.h"
@@ -92,6 +93,7 @@ struct Node::Parts {
   void ReportProgress();
   SnapshotHost MakeSnapshotHost();
   absl::Status AddFamilies();
+  absl::Status AddSearch();
   void HandleSignals();
   void Stop(int signal);
   void SetLimits();
@@ -183,7 +185,8 @@ struct Node::Parts {
   Defragmentation defragmentation;
   std::unique_ptr<FileClaims> file_claims;  // Null outside cluster mode.
   ClusterFamily no_cluster;
-  std::unique_ptr<ClusterNode> cluster;  // Null outside cluster mode.
+  std::unique_ptr<ClusterNode> cluster;   // Null outside cluster mode.
+  std::unique_ptr<BuiltInSearch> search;  // Null before AddFamilies().
   StandaloneObserver standalone{{engine, clients, replication, data_files, backups}};
   ConsoleRoutes console;
   EnginePulse pulse{engine.clock};

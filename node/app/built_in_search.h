@@ -1,0 +1,44 @@
+// Ties search to the node: to its cluster, its memory limit, its modules and its reports.
+//
+// Engine thread only. Borrows the constructor's arguments.
+#ifndef SLOTMESH_NODE_APP_BUILT_IN_SEARCH_H_
+#define SLOTMESH_NODE_APP_BUILT_IN_SEARCH_H_
+
+#include <string>
+
+#include "admin/monitoring/metrics.h"
+#include "node/commands/server/info_text.h"
+#include "node/engine/extension_family.h"
+#include "node/member/cluster_node.h"
+#include "node/search/commands/search.h"
+
+namespace slotmesh::node {
+
+class BuiltInSearch final : private search::Membership {
+ public:
+  // `cluster` is null outside cluster mode.
+  BuiltInSearch(Engine& engine, KeyspaceListener& listener, Log& log,
+                const search::Scheduler::Host& loop, ClusterNode* cluster);
+
+  // Cancels all queries. Call before the cluster is destroyed.
+  void Stop() { family_.queries.CancelAll(); }
+
+  ExtensionFamily AsExtension();
+  uint64_t uncounted_bytes() const { return family_.indexes.bytes().transient; }
+  void WriteInfo(InfoText& text) const;
+  admin::SearchMetrics Metrics() const;
+
+ private:
+  slots::NodeId self() const override { return cluster_->id(); }
+  const ClusterPicture& picture() const override { return cluster_->state().picture(); }
+  slots::SlotSet ReadableSlots() const override { return cluster_->state().ReadableSlots(); }
+  bool Send(const slots::NodeId& to, std::string frame) override;
+
+  Engine& engine_;
+  ClusterNode* const cluster_;
+  search::SearchFamily family_;
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_APP_BUILT_IN_SEARCH_H_

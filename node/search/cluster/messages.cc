@@ -1,0 +1,110 @@
+#include "node/search/cluster/messages.h"
+
+#include <utility>
+
+#include "node/cluster/link/pubsub_tag.h"
+#include "slots/encoding.h"
+
+namespace slotmesh::node::search {
+namespace {
+
+using slots::Reader;
+using slots::Writer;
+
+void Blob(Writer& out, const std::string& text) { out.PutBlob(text); }
+void Blob(Reader& in, std::string& text) { text = in.GetBlob(in.left()); }
+
+void Blobs(Writer& out, const std::vector<std::string>& texts) { out(texts); }
+void Blobs(Reader& in, std::vector<std::string>& texts) {
+  for (uint64_t left = in.GetVarint(); left > 0 && in.ok(); --left) Blob(in, texts.emplace_back());
+}
+
+template <typename Enum>
+void Choice(Writer& out, Enum value, Enum /*last*/) {
+  out(static_cast<uint8_t>(value));
+}
+template <typename Enum>
+void Choice(Reader& in, Enum& value, Enum last) {
+  const uint64_t number = in.GetVarint();
+  if (number > static_cast<uint64_t>(last)) return in.Fail("an unknown choice");
+  value = static_cast<Enum>(number);
+}
+
+}  // namespace
+
+template <typename Archive>
+void Fields(Archive& a, Moment& moment) {
+  a(moment.map_sequence, moment.replication_offset);
+}
+
+template <typename Archive>
+void Fields(Archive& a, CallFrame& frame) {
+  Order& order = frame.order;
+  Choice(a, order.purpose, Purpose::kDeletion);
+  Choice(a, order.kind, RequestKind::kInfo);
+  a(order.database, order.default_dialect, order.synced, order.digest);
+  Blobs(a, order.words);
+  Blob(a, order.statistics);
+  Assignment& assignment = frame.assignment;
+  Choice(a, assignment.share, Share::kConfirmed);
+  a(assignment.slots, assignment.peer, assignment.first_half, frame.timeout_ms);
+  Blobs(a, assignment.excluded_keys);
+  if constexpr (Archive::kReading) {
+    if (order.words.empty()) a.Fail("no index is named");
+  }
+}
+
+template <typename Archive>
+void Fields(Archive& /*a*/, ProbeFrame& /*frame*/) {}
+
+template <typename Archive>
+void Fields(Archive& /*a*/, CancelFrame& /*frame*/) {}
+
+template <typename Archive>
+void Fields(Archive& a, PartFrame& frame) {
+  Blob(a, frame.bytes);
+}
+
+template <typename Archive>
+void Fields(Archive& a, AnswerFrame& frame) {
+  Choice(a, frame.answer.outcome, CallOutcome::kFailed);
+  Blob(a, frame.answer.reason);
+  a(frame.answer.served, frame.answer.moment, frame.part_count);
+  Blobs(a, frame.answer.keys);
+}
+
+namespace {
+
+template <size_t kType = 0>
+void ReadBody(Reader& in, size_t type, Frame::Body& body) {
+  if constexpr (kType == std::variant_size_v<Frame::Body>) {
+    in.Fail("an unknown type");
+  } else if (type == kType) {
+    in(body.emplace<kType>());
+  } else {
+    ReadBody<kType + 1>(in, type, body);
+  }
+}
+
+}  // namespace
+
+std::string EncodeFrame(const Frame& frame) {
+  Writer out;
+  out(static_cast<uint8_t>(PubSubTag::kSearch), static_cast<uint8_t>(frame.body.index()),
+      frame.id.round, frame.id.call);
+  std::visit([&](const auto& body) { out(body); }, frame.body);
+  return out.Take();
+}
+
+std::optional<Frame> DecodeFrame(std::string_view bytes) {
+  if (slotmesh::node::TagOf(bytes) != PubSubTag::kSearch) return std::nullopt;
+  Reader in(bytes.substr(1));
+  Frame frame;
+  uint8_t type = 0;
+  in(type, frame.id.round, frame.id.call);
+  ReadBody(in, type, frame.body);
+  if (!in.Finish("a frame of search").ok()) return std::nullopt;
+  return frame;
+}
+
+}  // namespace slotmesh::node::search

@@ -1,0 +1,96 @@
+#include "node/search/cluster/switchboard.h"
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "slots/base/time_units.h"
+
+namespace slotmesh::node::search {
+
+Switchboard::Switchboard(const Site& site, Membership& cluster)
+    : cluster_(cluster),
+      service_(site, std::bind_front(&Switchboard::Send, this)),
+      last_round_(site.engine.random()) {}
+
+void Switchboard::OnFrame(const slots::NodeId& from, std::string_view bytes) {
+  if (cluster_.picture().Shown().FindNode(from) == nullptr) return;
+  if (std::optional<Frame> frame = DecodeFrame(bytes)) return Deliver(from, *std::move(frame));
+  ++bad_frames_;
+}
+
+bool Switchboard::Send(const slots::NodeId& to, Frame frame) {
+  if (to != cluster_.self()) return cluster_.Send(to, EncodeFrame(frame));
+  Deliver(to, std::move(frame));
+  return true;
+}
+
+void Switchboard::Deliver(const slots::NodeId& from, Frame frame) {
+  Frame::Body& body = frame.body;
+  if (auto* call = std::get_if<CallFrame>(&body))
+    return service_.OnCall(from, frame.id, std::move(*call));
+  if (std::holds_alternative<ProbeFrame>(body)) return service_.OnProbe(from, frame.id);
+  if (std::holds_alternative<CancelFrame>(body)) return service_.OnCancel(from, frame.id);
+  const auto found = rounds_.find(frame.id.round);
+  if (found == rounds_.end()) return;
+  Round& round = *found->second;
+  if (auto* part = std::get_if<PartFrame>(&body))
+    return round.coverage_.OnPart(frame.id.call, std::move(part->bytes));
+  round.coverage_.OnAnswer(round.task_.now_ns(), frame.id.call,
+                           std::get<AnswerFrame>(std::move(body)));
+  round.task_.Wake();
+}
+
+Round::Round(Switchboard& board, ScheduledTask& task, const Order& order,
+             const slots::SlotSet& slots, bool prefers_replicas)
+    : board_(board),
+      task_(task),
+      order_(order),
+      id_(++board.last_round_),
+      // A query may have two rounds, and the second ones must not all reach the same replica.
+      coverage_(slots, {.self = board.cluster_.self(),
+                        .prefers_replicas = prefers_replicas,
+                        .spread = id_ / 2}) {
+  board_.rounds_[id_] = this;
+}
+
+Round::~Round() {
+  board_.rounds_.erase(id_);
+  Perform(coverage_.Abandon(), 0);
+}
+
+bool Round::Run(int64_t deadline_ns) {
+  // A shard's limit is a little earlier, so that the error can give the shard's reason.
+  constexpr int64_t kMarginMillisMax = 50;
+  const int64_t now_ns = task_.now_ns();
+  const int64_t left_ms = std::max<int64_t>(deadline_ns - now_ns, 0) / kNanosPerMilli;
+  Perform(coverage_.Advance(now_ns, board_.cluster_.picture()),
+          left_ms - std::min(left_ms / 10, kMarginMillisMax));
+  if (!coverage_.done()) task_.WakeAt(coverage_.next_step_ns());
+  return coverage_.done();
+}
+
+void Round::Perform(std::vector<Coverage::Output> outputs, uint32_t timeout_ms) {
+  for (Coverage::Output& output : outputs) {
+    const auto send = [&](Frame::Body body) {
+      return board_.Send(output.node, {{id_, output.call}, std::move(body)});
+    };
+    switch (output.type) {
+      case Coverage::Output::Type::kCall:
+        if (send(CallFrame{order_, std::move(output.assignment), timeout_ms})) break;
+        coverage_.OnAnswer(task_.now_ns(), output.call,
+                           {{CallOutcome::kRefused, "it cannot be reached"}});
+        break;
+      case Coverage::Output::Type::kProbe:
+        send(ProbeFrame());
+        break;
+      case Coverage::Output::Type::kCancel:
+        send(CancelFrame());
+        break;
+    }
+  }
+}
+
+}  // namespace slotmesh::node::search

@@ -1,0 +1,35 @@
+# The FT commands.
+load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
+
+cc_folder(
+    name = "commands",
+    deps = [
+        "//node/engine",
+        "//node/json",
+        "//node/registry",
+        "//node/search/cluster",
+        "//node/search/definitions",
+        "//node/search/local",
+        "//node/search/parser",
+        "//slots",
+        "@absl",
+    ],
+)
+
+cc_testing(
+    name = "testing",
+    deps = [
+        ":commands",
+        "//node/commands/generic",
+        "//node/commands/hashes",
+        "//node/commands/testing",
+    ],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [
+        ":testing",
+        "//gossip/sim",
+    ],
+)

@@ -1,0 +1,325 @@
+// Queries at all nodes of three shards, while slots move in both ways, primaries are deposed, maps
+// and replicas lag, and frames are delayed or lost. The nodes run the real indexes and protocol.
+
+#include <array>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <random>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "gossip/sim/seeds.h"
+#include "gtest/gtest.h"
+#include "node/search/commands/testing/search_node.h"
+#include "slots/base/strings.h"
+
+namespace slotmesh::node::search {
+namespace {
+
+constexpr int kShards = 3;
+constexpr int kNodes = 2 * kShards;  // Node n is in shard n / 2.
+constexpr int kTags = 6;
+constexpr int kKeysOfTag = 25;
+
+template <typename Id = slots::NodeId>
+Id IdOf(int number) {
+  return Id::FromBytes(std::string(20, static_cast<char>(number + 1)));
+}
+std::string KeyOf(int tag, int key) { return StrCat("{", tag, "}", key); }
+slots::Slot SlotOfTag(int tag) { return slots::HashSlot(KeyOf(tag, 0)); }
+
+using Versions = std::map<std::string, int>;
+
+struct SimMember final : Membership, StandaloneRole {
+  explicit SimMember(int n) : number(n) {
+    node.engine.role = this;
+    node.Define("SCHEMA v NUMERIC t TEXT");
+    node.Settle();
+  }
+  ~SimMember() override { node.family.queries.CancelAll(); }
+
+  slots::NodeId self() const override { return IdOf(number); }
+  const ClusterPicture& picture() const override { return known; }
+  slots::SlotSet ReadableSlots() const override {
+    return known.map->ShardOf(self())->slots - fenced;
+  }
+  bool Send(const slots::NodeId& to, std::string frame) override {
+    sent[to].push_back(std::move(frame));
+    return true;
+  }
+  bool MayAcknowledge() override { return has_lease; }
+  bool HoldsReply(uint64_t /*offset*/) override { return true; }
+  bool IsSafe(uint64_t /*offset*/) override { return is_safe; }
+
+  const int number;
+  ClusterPicture known;
+  slots::SlotSet fenced;
+  bool has_lease = false;
+  bool is_safe = true;
+  size_t applied = 0;  // Of its shard's stream.
+  std::map<slots::NodeId, std::deque<std::string>> sent;
+  SearchNode node{/*has_slots=*/true, this};
+  std::unique_ptr<Client> client = node.Connect();
+  Versions acknowledged;  // When the client sent its query.
+};
+
+class SearchWorld {
+ public:
+  explicit SearchWorld(uint64_t seed) : random_(seed) {
+    for (int n = 0; n < kNodes; ++n) members_.push_back(std::make_unique<SimMember>(n));
+    for (int shard = 0; shard < kShards; ++shard) Primary(shard).has_lease = true;
+    for (int tag = 0; tag < kTags; ++tag) {
+      owners_[tag] = tag % kShards;
+      for (int key = 0; key < kKeysOfTag; ++key) Store(owners_[tag], KeyOf(tag, key));
+    }
+    Commit();
+    for (const auto& member : members_) Learn(*member);
+  }
+
+  SimMember& Primary(int shard) { return *members_[primaries_[shard]]; }
+
+  void Disturb() {
+    SimMember& member = *members_[Below(kNodes)];
+    if (Below(8) == 0) {
+      const std::string key = KeyOf(Below(kTags), Below(kKeysOfTag));
+      ++versions_[key];
+      Store(homes_[key], key);
+    }
+    if (Below(4) == 0) ContinueMove();
+    if (Below(400) == 0) Promote(member);
+    if (Below(200) == 0) {
+      std::deque<std::string>& link = member.sent[IdOf(Below(kNodes))];
+      if (!link.empty()) link.pop_front();
+    }
+    if (!member.acknowledged.empty()) return;
+    member.acknowledged = versions_;
+    member.client->readonly = Below(3) == 0;
+    member.node.Send(*member.client, StrCat("FT.SEARCH i ", Below(2) == 0 ? "*" : "word",
+                                            " RETURN 1 v LIMIT 0 1000 TIMEOUT 0"));
+  }
+
+  void Run() {
+    SimMember& member = *members_[Below(kNodes)];
+    if (Below(40) == 0) Learn(member);
+    if (Below(40) == 0) Replay(member);
+    for (const auto& from : members_) {
+      auto& link = from->sent[member.self()];
+      for (; !link.empty() && Below(4) != 0; link.pop_front())
+        member.node.family.board->OnFrame(from->self(), link.front());
+    }
+    for (int turns = Below(6); turns > 0; --turns) member.node.Turn();
+    if (!member.acknowledged.empty() && !member.client->waits()) CheckReply(member);
+  }
+
+  std::string Await(SimMember& member) {
+    while (member.client->waits()) Run();
+    return member.node.Await(*member.client);
+  }
+  void Finish() {
+    for (const auto& member : members_) Await(*member);
+  }
+  int replies() const { return replies_; }
+
+ private:
+  using Change = std::function<void(SearchNode&)>;
+
+  int Below(int bound) { return static_cast<int>(random_() % bound); }
+
+  void CheckReply(SimMember& member) {
+    const Versions acknowledged = std::exchange(member.acknowledged, {});
+    std::istringstream reply(member.node.Await(*member.client));
+    std::string count, key, field;
+    reply >> count;
+    ASSERT_EQ(count, StrCat(":", versions_.size())) << reply.str();
+    Versions found;
+    for (int version = 0; reply >> key >> field >> version;) {
+      ASSERT_TRUE(found.emplace(key, version).second) << key;
+      ASSERT_TRUE(member.client->readonly || version >= acknowledged.at(key)) << key;
+    }
+    ASSERT_EQ(found.size(), versions_.size());
+    ++replies_;
+  }
+
+  void Commit() {
+    auto view = std::make_shared<ledger::View>();
+    slots::SlotMapData& map = view->map;
+    map.version.sequence = latest_.map->version().sequence + 1;
+    for (int n = 0; n < kNodes; ++n)
+      map.nodes.push_back({.id = IdOf(n),
+                           .shard = IdOf<slots::ShardId>(n / 2),
+                           .ip = "node",
+                           .port = static_cast<uint16_t>(n)});
+    for (const int n : primaries_) {
+      map.shards.push_back({.id = IdOf<slots::ShardId>(n / 2),
+                            .primary = IdOf(n),
+                            .replicas = {IdOf(n ^ 1)},
+                            .in_sync = {IdOf(n)}});
+    }
+    map.shards[0].slots = slots::SlotSet::All();
+    for (int tag = 0; tag < kTags; ++tag) {
+      map.shards[0].slots.Remove(SlotOfTag(tag));
+      map.shards[owners_[tag]].slots.Add(SlotOfTag(tag));
+    }
+    view->opened = opened_;
+    latest_.map = slots::SlotMap::Build(map).value();
+    latest_.decided = view;
+  }
+
+  void Learn(SimMember& member) {
+    member.known = latest_;
+    member.fenced.Clear();
+    member.node.engine.replication.is_replica = !member.has_lease;
+  }
+
+  void Replay(SimMember& member) {
+    const std::vector<Change>& stream = streams_[member.number / 2];
+    while (member.applied < stream.size()) {
+      const bool is_replica = std::exchange(member.node.engine.replication.is_replica, false);
+      stream[member.applied++](member.node);
+      member.node.engine.replication.is_replica = is_replica;
+    }
+    member.node.engine.journal.set_offset(member.applied);
+  }
+
+  void Write(int shard, Change change) {
+    streams_[shard].push_back(std::move(change));
+    Replay(Primary(shard));
+  }
+
+  void Store(int shard, const std::string& key) {
+    homes_[key] = shard;
+    Write(shard, [line = StrCat("HSET ", key, " t word v ", versions_[key])](SearchNode& node) {
+      node.Call(line);
+    });
+  }
+
+  // The old primary keeps its map and its data for a while.
+  void Promote(SimMember& member) {
+    Primary(member.number / 2).has_lease = false;
+    primaries_[member.number / 2] = member.number;
+    member.has_lease = true;
+    Replay(member);
+    Commit();
+    Learn(member);
+  }
+
+  void ContinueMove() {
+    if (move_.empty()) {
+      const int tag = Below(kTags);
+      const int target = (owners_[tag] + 1 + Below(kShards - 1)) % kShards;
+      Below(2) == 0 ? PlanAtomicMove(tag, owners_[tag], target)
+                    : PlanKeyMoves(tag, owners_[tag], target);
+      move_.insert(move_.end(), Below(40), [] {});
+    }
+    move_.front()();
+    move_.pop_front();
+  }
+
+  void PlanAtomicMove(int tag, int source, int target) {
+    move_.emplace_back([=, this] {
+      Primary(source).fenced.Add(SlotOfTag(tag));
+      owners_[tag] = target;
+      Commit();
+      for (int key = 0; key < kKeysOfTag; ++key) Store(target, KeyOf(tag, key));
+      Learn(Primary(target));
+    });
+    move_.insert(move_.end(), Below(5), [] {});
+    move_.emplace_back([=, this] {
+      Learn(Primary(source));
+      Write(source,
+            [=](SearchNode& node) { node.engine.keyspace.database(0).FlushSlot(SlotOfTag(tag)); });
+    });
+  }
+
+  void PlanKeyMoves(int tag, int source, int target) {
+    move_.emplace_back([=, this] {
+      Learn(Primary(target));  // It has run SETSLOT IMPORTING.
+      opened_ = {{SlotOfTag(tag), IdOf<slots::ShardId>(source), Primary(target).self()}};
+      Commit();
+      Learn(Primary(source));
+    });
+    for (int number = 0; number < kKeysOfTag; ++number) {
+      const std::string key = KeyOf(tag, number);
+      // Both sides have the key between these two steps.
+      move_.emplace_back([=, this] {
+        Store(target, key);
+        homes_[key] = source;
+      });
+      move_.emplace_back([=, this] {
+        Store(target, key);
+        Write(source, [=](SearchNode& node) { node.Call("DEL " + key); });
+      });
+    }
+    move_.emplace_back([=, this] {
+      opened_.clear();
+      owners_[tag] = target;
+      Commit();
+      Learn(Primary(Below(2) == 0 ? source : target));
+    });
+  }
+
+  std::mt19937 random_;
+  std::vector<std::unique_ptr<SimMember>> members_;
+  std::array<int, kShards> primaries_ = {0, 2, 4};
+  std::array<int, kTags> owners_ = {};
+  std::vector<ledger::OpenedSlot> opened_;
+  ClusterPicture latest_;
+  std::array<std::vector<Change>, kShards> streams_;
+  Versions versions_;
+  std::map<std::string, int> homes_;  // The shard that takes a key's writes.
+  std::deque<std::function<void()>> move_;
+  int replies_ = 0;
+};
+
+TEST(SearchSimulation, Safety57And58EachDocumentIsFoundOnceAndFresh) {
+  const sim::Seeds seeds = sim::Seeds::FromEnvironment(10);
+  for (uint64_t seed = seeds.first; seed < seeds.end() && !HasFailure(); ++seed) {
+    SCOPED_TRACE(StrCat("seed ", seed));
+    SearchWorld world(seed);
+    for (int step = 0; step < 10'000 && !HasFailure(); ++step) {
+      world.Disturb();
+      world.Run();
+    }
+    EXPECT_GT(world.replies(), 30);
+    world.Finish();
+  }
+}
+
+TEST(SearchSimulation, AnErrorNamesTheNodeThatCannotServe) {
+  SearchWorld world(1);
+  SimMember& asked = world.Primary(1);
+  world.Primary(0).has_lease = false;
+  asked.node.Send(*asked.client, "FT.SEARCH i * TIMEOUT 1000");
+  EXPECT_EQ(world.Await(asked),
+            "-Timeout limit was reached: node:0 has not served slot 0, because it lacks the slot "
+            "or its lease");
+  asked.known.peers = {{.node = IdOf(0), .protocol = 6}};
+  EXPECT_EQ(asked.node.Call("FT.INFO i"),
+            "-ERR The node node:0 runs an older version without search");
+}
+
+TEST(SearchSimulation, AQueryWaitsForEqualDefinitionsAndForSyncedReplicas) {
+  SearchWorld world(1);
+  SimMember& asked = world.Primary(1);
+  SimMember& other = world.Primary(0);
+  const auto still_waits = [&] {
+    for (int step = 0; step < 2000; ++step) world.Run();
+    return asked.client->waits();
+  };
+  other.node.Define("SCHEMA v NUMERIC t TAG");
+  asked.client->write_safety = SafetyChoice::kSynced;
+  asked.node.Send(*asked.client, "FT.SEARCH i * LIMIT 0 0");
+  EXPECT_TRUE(still_waits());
+  other.node.Define("SCHEMA v NUMERIC t TEXT");
+  other.is_safe = false;
+  EXPECT_TRUE(still_waits());
+  other.is_safe = true;
+  EXPECT_EQ(world.Await(asked), StrCat(":", kTags * kKeysOfTag));
+}
+
+}  // namespace
+
+}  // namespace slotmesh::node::search

@@ -1,0 +1,58 @@
+// The requests that this node coordinates for its clients.
+//
+// A request that ends in its first slice replies within its command. Any other blocks its client,
+// and is cancelled if the client leaves. Engine thread only. Borrows the constructor's arguments.
+#ifndef SLOTMESH_NODE_SEARCH_COMMANDS_QUERIES_H_
+#define SLOTMESH_NODE_SEARCH_COMMANDS_QUERIES_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+
+#include "absl/container/flat_hash_map.h"
+#include "node/engine/command_context.h"
+#include "node/search/cluster/coordinator.h"
+
+namespace slotmesh::node::search {
+
+class Queries {
+ public:
+  // Further requests get an error.
+  static constexpr size_t kWaitingMax = 10'000;
+
+  // Replies for a request that has succeeded without output.
+  using Continuation = std::function<void(Client&)>;
+  struct Counters {
+    uint64_t begun = 0;
+    uint64_t timed_out = 0;
+  };
+
+  // `board` is null on a standalone node.
+  Queries(const Site& site, Switchboard* board);
+  ~Queries();
+
+  // The words start with the index's name. REQUIRES: `then` is set exactly if the request deletes.
+  void Run(CommandContext& ctx, std::shared_ptr<LiveIndex> index, Args words,
+           const Coordinator::Options& options, Continuation then = nullptr);
+
+  // The clients get no reply.
+  void CancelAll();
+
+  size_t waiting() const { return waiting_.size(); }
+  const Counters& counters() const { return counters_; }
+
+ private:
+  class Waiting;
+
+  void Finish(Client& client, Coordinator& coordinator, const Continuation& then);
+
+  const Site site_;
+  Switchboard* const board_;
+  absl::flat_hash_map<const Waiting*, std::unique_ptr<Waiting>> waiting_;
+  Counters counters_;
+};
+
+}  // namespace slotmesh::node::search
+
+#endif  // SLOTMESH_NODE_SEARCH_COMMANDS_QUERIES_H_

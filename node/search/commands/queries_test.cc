@@ -1,0 +1,207 @@
+#include "node/search/commands/queries.h"
+
+#include <memory>
+#include <random>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "gossip/sim/seeds.h"
+#include "gtest/gtest.h"
+#include "node/search/commands/testing/search_node.h"
+#include "slots/base/strings.h"
+
+namespace slotmesh::node::search {
+namespace {
+
+constexpr char kCountAll[] = "FT.SEARCH i * LIMIT 0 0";
+constexpr char kLoadAll[] = "FT.SEARCH i * LIMIT 0 100000";
+
+// Deletes or rewrites keys in all the ways that the keyspace has.
+void ChangeAtRandom(SearchNode& node, std::mt19937& random) {
+  const auto name = [&] {
+    return StrCat(random() % 8 == 0 ? "x{" : "d{", random() % 4, "}", random() % 40);
+  };
+  const std::string key = name();
+  Keyspace& keyspace = node.engine.keyspace;
+  const HashedKey hashed = HashKey(keyspace, key);
+  switch (random() % 60) {
+    case 0:
+      return keyspace.Swap(0, 1);
+    case 1:
+      return random() % 8 == 0 ? keyspace.Flush() : keyspace.database(0).FlushSlot(hashed.slot);
+    case 2:
+      if (auto table = keyspace.database(1).TakeSlot(hashed.slot))
+        keyspace.database(0).AdoptSlot(std::move(table));
+      return;
+    case 3:
+      return void(keyspace.database(0).Evict(hashed, /*lazy=*/false));
+    case 4:
+      return keyspace.database(0).SetString(hashed, "text", {}, node.engine.now_ms);
+    case 5:
+      return node.test.AdvanceMillis(3);
+    default:
+      const std::string lines[] = {"DEL " + key,
+                                   "PEXPIRE " + key + " 4",
+                                   "PERSIST " + key,
+                                   "MOVE " + key + " 1",
+                                   "HPEXPIRE " + key + " 4 FIELDS 1 n",
+                                   "RENAME " + key + " " + name()};
+      node.Call(random() % 3 == 0 ? lines[random() % std::size(lines)]
+                                  : StrCat("HSET ", key, " other 1 n ", random() % 2));
+  }
+}
+
+std::string ScanForOnes(SearchNode& node) {
+  std::set<std::string> keys;
+  node.engine.keyspace.database(0).ForEach(
+      [&](int, const Entry& entry) { keys.emplace(entry.key()); });
+  std::erase_if(keys, [&](const std::string& key) {
+    return key[0] != 'd' || node.Call("HGET " + key + " n") != "1";
+  });
+  std::string reply = StrCat(":", keys.size());
+  for (const std::string& key : keys) reply += " " + key;
+  return reply;
+}
+
+TEST(FollowedIndex, EqualsAScanAfterAnyChanges) {
+  const sim::Seeds seeds = sim::Seeds::FromEnvironment(6);
+  for (uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
+    std::mt19937 random(seed);
+    SearchNode node(/*has_slots=*/seed % 2 == 0);
+    node.Define("PREFIX 1 d SCHEMA n TAG");
+    const std::unique_ptr<Client> reader = node.Connect();
+    for (int step = 1; step <= 4000; ++step) {
+      ChangeAtRandom(node, random);
+      if (!reader->waits() && random() % 20 == 0) node.Send(*reader, kLoadAll);
+      if (random() % 4 == 0) node.Turn();
+      if (step % 40 != 0) continue;
+      const std::string found = node.Call("FT.SEARCH i @n:{1} NOCONTENT SORTBY n LIMIT 0 1000");
+      node.Await(*reader);
+      ASSERT_EQ(found, ScanForOnes(node)) << "seed " << seed << ", step " << step;
+    }
+  }
+}
+
+class QueriesTest : public testing::Test {
+ protected:
+  QueriesTest() {
+    node_.Define("PREFIX 1 d SCHEMA n TAG");
+    Write(1000);
+    node_.Settle();
+  }
+  ~QueriesTest() override { node_.test.Forget(*client_); }
+
+  void Write(size_t count) {
+    for (size_t i = 0; i < count; ++i) node_.Call(StrCat("HSET d", written_++, " n 1"));
+  }
+  uint64_t backlog() const { return node_.family.indexes.Count().touched_keys; }
+
+  SearchNode node_;
+  const std::unique_ptr<Client> client_ = node_.Connect();
+  int written_ = 0;
+};
+
+TEST_F(QueriesTest, AShortQueryAndAnUncoveredWritePostNothing) {
+  node_.test.clock().nanos_per_look = 0;
+  node_.Call("HSET other n 1");
+  node_.Send(*client_, kCountAll);
+  EXPECT_FALSE(client_->waits());
+  EXPECT_TRUE(node_.is_idle());
+}
+
+TEST_F(QueriesTest, AHotKeyIsQueuedOnce) {
+  for (int i = 0; i < 100; ++i) node_.Call("HINCRBY d1 n 1");
+  EXPECT_EQ(backlog(), 1);
+}
+
+TEST_F(QueriesTest, WritesOutrunNeitherIndexingNorAQuery) {
+  constexpr size_t kEachTurn = 1000;
+  for (int turn = 0; turn < 12; ++turn) {
+    Write(kEachTurn);
+    node_.Turn();
+    ASSERT_LE(backlog(), LiveIndex::kBacklogKeys + kEachTurn);
+  }
+  node_.Send(*client_, kCountAll);
+  for (int turn = 0; client_->waits(); ++turn) {
+    ASSERT_LT(turn, 1000);
+    Write(100);
+    node_.Turn();
+  }
+  EXPECT_GE(std::stoi(node_.Await(*client_).substr(1)), 13'000);
+}
+
+TEST_F(QueriesTest, AFullQueueTurnsIntoAScan) {
+  constexpr size_t kKeys = 16;
+  const std::string name(TouchedKeys::kBytesMax / kKeys, 'd');
+  for (size_t i = 0; i < kKeys; ++i) node_.test.listener().OnTouched(0, {name, /*hash=*/i, 0});
+  node_.Call("DEL d1 d2");
+  Write(1);
+  EXPECT_EQ(backlog(), kKeys);
+  EXPECT_EQ(node_.Call(kCountAll), ":999");
+}
+
+TEST_F(QueriesTest, ARequestThatCannotWaitRestartsTheReaders) {
+  node_.Send(*client_, kLoadAll);
+  Write(1);
+  Client script(0, nullptr);
+  node_.Send(script, kCountAll);
+  EXPECT_EQ(node_.Await(script), ":1001");
+  EXPECT_TRUE(node_.Await(*client_).starts_with(":1001 "));
+}
+
+TEST_F(QueriesTest, AQueryFollowsNewFieldsButNotNewPrefixes) {
+  node_.Send(*client_, kLoadAll);
+  node_.Define("PREFIX 1 d SCHEMA n TAG m TAG");
+  EXPECT_TRUE(node_.Await(*client_).starts_with(":1000 "));
+  node_.Send(*client_, kLoadAll);
+  node_.Define("SCHEMA n TAG");
+  EXPECT_EQ(node_.Await(*client_), "-ERR i: no such index");
+}
+
+TEST_F(QueriesTest, AQueryFailsIfTheScanOutlastsIt) {
+  node_.Define("SCHEMA n TAG");
+  EXPECT_EQ(node_.Call("FT.SEARCH i * TIMEOUT 5"),
+            "-Timeout limit was reached: the index is still being built");
+  EXPECT_EQ(node_.Call(kCountAll), ":1000");
+}
+
+TEST_F(QueriesTest, WaitingQueriesAreBoundedAndEndWithTheirClients) {
+  std::vector<std::unique_ptr<Client>> clients;
+  while (clients.size() < Queries::kWaitingMax)
+    node_.Send(*clients.emplace_back(node_.Connect()), kLoadAll);
+  EXPECT_TRUE(node_.Call(kCountAll).starts_with("-TRYAGAIN"));
+  for (const auto& client : clients) node_.test.Forget(*client);
+  node_.Settle();
+  EXPECT_EQ(node_.family.queries.waiting(), 0);
+}
+
+TEST_F(QueriesTest, EvictedDocumentsStopCountingAtOnce) {
+  const uint64_t before = node_.family.indexes.bytes().lasting;
+  Keyspace& keyspace = node_.engine.keyspace;
+  for (int i = 0; i < 500; ++i)
+    keyspace.database(0).Evict(HashKey(keyspace, StrCat("d", i)), false);
+  EXPECT_NEAR(node_.family.indexes.bytes().lasting, before * 0.5, before * 0.05);
+  keyspace.index_records().Clear();
+  node_.Settle();
+  EXPECT_EQ(node_.family.indexes.bytes().lasting, 0);
+  EXPECT_EQ(node_.family.indexes.bytes().transient, 0);
+}
+
+TEST(FollowedIndex, CountsForItsWholeDatabase) {
+  SearchNode node(/*has_slots=*/true);
+  const std::unique_ptr<Client> client = node.Connect();
+  client->database = slots::kSlotCount;
+  node.Send(*client, "HSET d n 1");
+  const Database& database = node.engine.keyspace.database(client->database);
+  const uint64_t plain = database.bytes();
+  node.Define("SCHEMA n TAG", client->database);
+  node.Settle();
+  EXPECT_GT(database.bytes(), plain);
+  node.engine.keyspace.index_records().Clear();
+  EXPECT_EQ(database.bytes(), plain);
+}
+
+}  // namespace
+
+}  // namespace slotmesh::node::search

@@ -1,0 +1,16 @@
+# This node's indexes, which follow its keys, and the scheduler of their slices.
+load("//bazel:folder.bzl", "cc_folder")
+
+cc_folder(
+    name = "local",
+    deps = [
+        "//node/engine",
+        "//node/keyspace",
+        "//node/resp",
+        "//node/search/definitions",
+        "//node/search/indexes",
+        "//node/search/parser",
+        "//slots",
+        "@absl",
+    ],
+)

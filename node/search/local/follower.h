@@ -1,0 +1,97 @@
+// Keeps one Index equal to the keys of its database.
+//
+// The On methods only record a change, so they may run while queries read the index. A slot whose
+// keys were replaced together is "stale": its documents are removed, and then its keys are scanned.
+// Changes in a stale slot need no record. Engine thread only. Borrows the engine and the memory.
+#ifndef SLOTMESH_NODE_SEARCH_LOCAL_FOLLOWER_H_
+#define SLOTMESH_NODE_SEARCH_LOCAL_FOLLOWER_H_
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "node/engine/engine.h"
+#include "node/search/indexes/index.h"
+#include "node/search/local/index_memory.h"
+#include "node/search/local/touched_keys.h"
+#include "slots/slot_set.h"
+
+namespace slotmesh::node::search {
+
+// The slots in which the database with this index keeps its keys.
+slots::SlotSet SlotsOfDatabase(const Keyspace& keyspace, int database);
+
+class Follower {
+ public:
+  Follower(const Engine& engine, IndexMemory& memory, int database,
+           std::shared_ptr<const Definition> definition);
+  ~Follower();
+  Follower(const Follower&) = delete;
+  Follower& operator=(const Follower&) = delete;
+
+  // REQUIRES: the index covers the key. `evicted` is also true for an expired key.
+  void OnTouched(const HashedKey& key, bool evicted);
+  void OnSlotReplaced(slots::Slot slot);
+  void OnAllReplaced();
+
+  // The following three change the index. CatchUp() returns true once IsCurrent().
+  bool CatchUp(Budget& budget);
+  // Indexes touched keys until at most `backlog` are left, even after the budget has ended.
+  void ReduceBacklog(size_t backlog, Budget& budget);
+  // Compacts the index and links its vectors. Queries need not wait for it.
+  void Maintain(Budget& budget);
+
+  // True if the index has exactly the documents that the database has now.
+  bool IsCurrent() const;
+  // True if all documents are in these slots. REQUIRES: IsCurrent().
+  bool IsWithin(const slots::SlotSet& slots);
+
+  const Index& index() const { return *index_; }
+  const std::shared_ptr<const Definition>& definition() const { return definition_; }
+  int database() const { return database_; }
+  slots::Slot SlotOf(const HashedKey& key) const { return whole_ ? database_ : key.slot; }
+  size_t backlog() const { return touched_.size(); }
+  bool is_scanning() const { return scanning_; }
+  // True if the index describes keys that were flushed or swapped since.
+  bool is_obsolete() const { return obsolete_; }
+  bool needs_maintenance() const { return needs_maintenance_ && !obsolete_; }
+
+ private:
+  const Database& keys() const { return std::as_const(engine_.keyspace).database(database_); }
+  bool RemoveStale(Budget& budget);
+  bool ScanStale(Budget& budget);
+  void UpdateOldest(Budget& budget);
+  bool UpdateNamed(const std::optional<std::string>& key, Budget& budget);
+  void Update(const HashedKey& key, Budget& budget);
+  void Measure();
+  void Report();
+
+  const Engine& engine_;
+  IndexMemory& memory_;
+  const int database_;
+  const bool whole_;
+  const std::shared_ptr<const Definition> definition_;
+  std::unique_ptr<Index> index_;
+  bool obsolete_ = false;
+  bool scanning_ = true;
+  bool needs_maintenance_ = false;
+  TouchedKeys touched_;
+
+  slots::SlotSet occupied_;  // Includes each slot that has documents, unless it is in `removing_`.
+  slots::SlotSet stale_;     // Their scans have not begun.
+  slots::SlotSet removing_;
+  DocId removal_cursor_ = 0;
+  slots::Slot scan_slot_ = 0;
+  uint64_t scan_cursor_ = 0;  // 0 between two slots.
+
+  MemoryShare measured_;
+  MemoryShare reported_;
+  uint64_t documents_ = 0;  // At the time of `measured_`.
+  uint64_t evicted_ = 0;    // About so many of them wait in `touched_` for their removal.
+};
+
+}  // namespace slotmesh::node::search
+
+#endif  // SLOTMESH_NODE_SEARCH_LOCAL_FOLLOWER_H_

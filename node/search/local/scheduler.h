@@ -1,0 +1,93 @@
+// Runs all work of search in slices, between the requests of other clients.
+//
+// In one turn of the event loop, each lane gets one slice, which its tasks use in rotation.
+// Commands share a further allowance, so that a short query replies without waiting for a turn.
+// Nothing is posted while no task has work. Engine thread only.
+#ifndef SLOTMESH_NODE_SEARCH_LOCAL_SCHEDULER_H_
+#define SLOTMESH_NODE_SEARCH_LOCAL_SCHEDULER_H_
+
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "absl/functional/function_ref.h"
+#include "node/search/indexes/budget.h"
+#include "slots/base/clock.h"
+#include "slots/base/posted_tasks.h"
+
+namespace slotmesh::node::search {
+
+class ScheduledTask;
+
+enum class Lane : uint8_t { kIndexing = 0, kQueries = 1 };
+
+class Scheduler {
+ public:
+  static constexpr int64_t kSliceNanos = 400'000;
+  static constexpr int64_t kInlineNanosMax = 800'000;
+
+  struct Host {
+    Clock& clock;
+    TaskPoster post;  // Refreshes the engine's time before it runs a task.
+    std::function<void(std::chrono::nanoseconds, std::function<void()>)> delay;
+  };
+
+  explicit Scheduler(Host host) : host_(std::move(host)) {}
+
+  int64_t now_ns() const { return host_.clock.MonotonicNanos(); }
+  // Runs `work` within a command. Returns false instead if this turn's allowance is used up.
+  bool RunInline(absl::FunctionRef<void(Budget&)> work);
+  // Runs `work` with a budget that ends at this time.
+  void RunUntil(int64_t end_ns, absl::FunctionRef<void(Budget&)> work) const;
+
+ private:
+  friend class ScheduledTask;
+
+  void PostTurn();
+  void RunTurn();
+  void ArmTimer();
+
+  const Host host_;
+  std::array<std::list<ScheduledTask*>, 2> ready_;
+  std::multimap<int64_t, ScheduledTask*> sleeping_;
+  std::set<int64_t> timers_;  // When the delays that were requested from the host end.
+  int64_t inline_ns_ = 0;     // Since the last turn.
+  bool turn_posted_ = false;
+  Lifetime lifetime_;
+};
+
+// A task runs once after it was woken. It may be destroyed at any time, also in its own Step().
+class ScheduledTask {
+ public:
+  ScheduledTask(Scheduler& scheduler, Lane lane)
+      : scheduler_(scheduler), lane_(scheduler.ready_[static_cast<size_t>(lane)]) {}
+  virtual ~ScheduledTask();
+  ScheduledTask(const ScheduledTask&) = delete;
+  ScheduledTask& operator=(const ScheduledTask&) = delete;
+
+  void Wake();
+  // A task has one alarm, and the earlier time wins.
+  void WakeAt(int64_t due_ns);
+  int64_t now_ns() const { return scheduler_.now_ns(); }
+
+ private:
+  friend class Scheduler;
+
+  virtual void Step(Budget& budget) = 0;
+  void CancelAlarm();
+
+  Scheduler& scheduler_;
+  std::list<ScheduledTask*>& lane_;
+  std::optional<std::list<ScheduledTask*>::iterator> place_;
+  std::optional<std::multimap<int64_t, ScheduledTask*>::iterator> alarm_;
+};
+
+}  // namespace slotmesh::node::search
+
+#endif  // SLOTMESH_NODE_SEARCH_LOCAL_SCHEDULER_H_
