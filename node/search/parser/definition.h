@@ -43,6 +43,7 @@ struct Field {
   bool no_index = false;
   bool index_missing = false;
   bool index_empty = false;
+  bool suffix_hint = false;  // WITHSUFFIXTRIE, which only FT.INFO shows.
 
   double weight = 1;            // TEXT.
   bool no_stem = false;         // TEXT.

@@ -1,0 +1,22 @@
+# Runs a request on one shard, merges the results of all shards, and writes the reply.
+load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
+load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:optimisation.bzl", "COLD")
+
+cc_folder(
+    name = "execution",
+    levels = {"index_info.cc": COLD},
+    deps = [
+        "//node/data",
+        "//node/json",
+        "//node/keyspace",
+        "//node/resp",
+        "//node/search/indexes",
+        "//node/search/matching",
+        "//node/search/parser",
+        "//node/search/text",
+        "//node/types",
+        "//slots",
+        "@absl",
+    ],
+)

@@ -1,0 +1,178 @@
+#include "node/search/execution/index_info.h"
+
+#include <array>
+#include <string>
+#include <vector>
+
+#include "node/resp/args.h"
+#include "node/search/parser/schema.h"
+
+namespace slotmesh::node::search {
+namespace {
+
+// A map that counts its entries, and ends with its scope.
+class InfoMap {
+ public:
+  explicit InfoMap(Reply& reply)
+      : reply_(reply), deferred_(reply.resp3() ? reply.DeferMap() : reply.DeferArray()) {}
+  InfoMap(const InfoMap&) = delete;
+  InfoMap& operator=(const InfoMap&) = delete;
+  ~InfoMap() { reply_.Finish(deferred_, reply_.resp3() ? elements_ / 2 : elements_); }
+
+  // The caller writes the value.
+  Reply& operator[](std::string_view name) {
+    elements_ += 2;
+    reply_.Simple(name);
+    return reply_;
+  }
+  void Count(std::string_view name, uint64_t count) {
+    (*this)[name].Integer(static_cast<int64_t>(count));
+  }
+  void Texts(std::string_view name, const std::vector<std::string>& texts) {
+    (*this)[name].Array(texts.size());
+    for (const std::string& text : texts) reply_.Bulk(text);
+  }
+  void ZeroCounts(Args names) {
+    for (const std::string_view name : names) Count(name, 0);
+  }
+  void ZeroNumbers(Args names) {
+    for (const std::string_view name : names) (*this)[name].Double(0);
+  }
+  // RESP2 has the flags among the entries.
+  void Flags(Args flags) {
+    if (reply_.resp3()) {
+      (*this)["flags"].Array(flags.size());
+    } else {
+      elements_ += flags.size();
+    }
+    for (const std::string_view flag : flags) reply_.Simple(flag);
+  }
+
+ private:
+  Reply& reply_;
+  const Reply::Deferred deferred_;
+  size_t elements_ = 0;
+};
+
+struct SummedFigures : IndexFigures {
+  double bytes = 0;
+};
+
+SummedFigures SumFigures(absl::Span<ResultReader> readers) {
+  SummedFigures sum;
+  for (ResultReader& reader : readers) {
+    sum.documents += reader.matches();
+    std::array<Cell, 7> record;
+    if (!reader.Next(absl::MakeSpan(record))) continue;
+    const auto& [bytes, terms, records, unlinked, failures, error, error_key] = record;
+    sum.bytes += bytes.number;
+    sum.terms += ToCount(terms).value_or(0);
+    sum.records += ToCount(records).value_or(0);
+    sum.unlinked_vectors += ToCount(unlinked).value_or(0);
+    sum.failures += ToCount(failures).value_or(0);
+    if (error.text.empty() || error_key.text < sum.last_error_key) continue;
+    sum.last_error = error.text;
+    sum.last_error_key = error_key.text;
+  }
+  return sum;
+}
+
+void DescribeKeys(const Definition& definition, Reply& reply) {
+  InfoMap map(reply);
+  map["key_type"].Simple(definition.on_json ? "JSON" : "HASH");
+  map.Texts("prefixes", definition.prefixes);
+  if (definition.language != Definition().language)
+    map["default_language"].Simple(definition.language);
+  map["default_score"].Double(definition.default_score);
+  if (!definition.score_field.empty()) map["score_field"].Bulk(definition.score_field);
+  map["indexes_all"].Simple("false");
+}
+
+void DescribeVectors(const VectorOptions& vector, InfoMap& map) {
+  map["algorithm"].Simple(KeywordOf(vector.algorithm));
+  map["data_type"].Simple(KeywordOf(vector.element));
+  map.Count("dim", vector.dimensions);
+  map["distance_metric"].Simple(KeywordOf(vector.metric));
+  if (vector.algorithm != VectorOptions::Algorithm::kHnsw) return;
+  map.Count("M", vector.links);
+  map.Count("ef_construction", vector.ef_construction);
+  // RediSearch 8.0 omits these two, but an import needs them.
+  if (vector.ef_runtime != VectorOptions().ef_runtime) map.Count("ef_runtime", vector.ef_runtime);
+  if (vector.epsilon != VectorOptions().epsilon) map["epsilon"].Double(vector.epsilon);
+}
+
+void DescribeField(const Field& field, Reply& reply) {
+  InfoMap map(reply);
+  map["identifier"].Bulk(field.identifier);
+  map["attribute"].Bulk(field.name);
+  map["type"].Simple(KeywordOf(field.type));
+  if (field.type == FieldType::kText) map["WEIGHT"].Double(field.weight);
+  if (field.type == FieldType::kTag)
+    map["SEPARATOR"].Bulk({&field.separator, field.separator == '\0' ? 0U : 1U});
+  if (field.type == FieldType::kVector) DescribeVectors(field.vector, map);
+  map.Flags(FlagsOf(field));
+}
+
+void DescribeSizes(const SummedFigures& sum, InfoMap& map) {
+  map.Count("num_docs", sum.documents);
+  map.Count("max_doc_id", sum.documents);
+  map.Count("num_terms", sum.terms);
+  map.Count("num_records", sum.records);
+  map.ZeroNumbers({"inverted_sz_mb", "vector_index_sz_mb"});
+  map.Count("total_inverted_index_blocks", 0);
+  map.ZeroNumbers({"offset_vectors_sz_mb", "doc_table_size_mb", "sortable_values_size_mb",
+                   "key_table_size_mb", "tag_overhead_sz_mb", "text_overhead_sz_mb"});
+  map["total_index_memory_sz_mb"].Double(sum.bytes / (1 << 20));
+  map["geoshapes_sz_mb"].Double(0);
+  map["records_per_doc_avg"].Double(sum.documents == 0 ? 0
+                                                       : static_cast<double>(sum.records) /
+                                                             static_cast<double>(sum.documents));
+  map.ZeroNumbers({"bytes_per_record_avg", "offsets_per_term_avg", "offset_bits_per_record_avg"});
+}
+
+void DescribeErrors(const SummedFigures& sum, Reply& reply) {
+  InfoMap map(reply);
+  map.Count("indexing failures", sum.failures);
+  map["last indexing error"].Simple(sum.last_error.empty() ? "N/A" : sum.last_error);
+  map["last indexing error key"].Bulk(sum.last_error.empty() ? "N/A" : sum.last_error_key);
+  map["background indexing status"].Simple("OK");
+}
+
+}  // namespace
+
+void WriteFigures(const Index& index, ResultWriter& writer) {
+  const IndexFigures figures = index.Figures();
+  writer.Add({Cell::Count(index.MemoryUsage()), Cell::Count(figures.terms),
+              Cell::Count(figures.records), Cell::Count(figures.unlinked_vectors),
+              Cell::Count(figures.failures), Cell::Text(figures.last_error),
+              Cell::Text(figures.last_error_key)});
+}
+
+void ReplyWithInfo(const Definition& definition, absl::Span<ResultReader> readers, Reply& reply) {
+  const SummedFigures sum = SumFigures(readers);
+  InfoMap map(reply);
+  map["index_name"].Bulk(definition.name);
+  map["index_options"].EmptyArray();
+  DescribeKeys(definition, map["index_definition"]);
+  map["attributes"].Array(definition.fields.size());
+  for (const Field& field : definition.fields) DescribeField(field, reply);
+  DescribeSizes(sum, map);
+  map.Count("hash_indexing_failures", sum.failures);
+  map["total_indexing_time"].Double(0);
+  // Like a query, FT.INFO waits until the index is complete.
+  map.Count("indexing", 0);
+  map["percent_indexed"].Double(1);
+  map.ZeroCounts({"number_of_uses", "cleaning"});
+  InfoMap(map["gc_stats"])
+      .ZeroNumbers({"bytes_collected", "total_ms_run", "total_cycles", "average_cycle_time_ms",
+                    "last_run_time_ms", "gc_numeric_trees_missed", "gc_blocks_denied"});
+  InfoMap(map["cursor_stats"])
+      .ZeroCounts({"global_idle", "global_total", "index_capacity", "index_total"});
+  if (definition.stop_words) map.Texts("stopwords_list", *definition.stop_words);
+  InfoMap(map["dialect_stats"]).ZeroCounts({"dialect_1", "dialect_2", "dialect_3", "dialect_4"});
+  DescribeErrors(sum, map["Index Errors"]);
+  map["field statistics"].EmptyArray();
+  map.Count("unlinked_vectors", sum.unlinked_vectors);
+}
+
+}  // namespace slotmesh::node::search

@@ -1,0 +1,57 @@
+// One shard's share of a request: it matches, runs the steps up to Request::merge_step, and loads
+// the contents of the rows that remain.
+//
+// Engine thread only. The job borrows the request, the index and what the scope points to. The
+// index must not change while the job exists, but the keys may change between slices.
+#ifndef SLOTMESH_NODE_SEARCH_EXECUTION_SHARD_JOB_H_
+#define SLOTMESH_NODE_SEARCH_EXECUTION_SHARD_JOB_H_
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "absl/status/statusor.h"
+#include "node/keyspace/entry.h"
+#include "node/search/execution/shard_result.h"
+#include "node/search/matching/matcher.h"
+#include "node/search/parser/request.h"
+
+namespace slotmesh::node::search {
+
+// True if the reply depends on TextStatistics, so that several shards need a first round.
+bool NeedsStatistics(const Request& request);
+
+class ShardJob {
+ public:
+  // Without the summed statistics, Run() collects this shard's own if it needs any.
+  ShardJob(const Request& request, const Index& index, const Scope& scope,
+           std::optional<TextStatistics> summed = std::nullopt);
+  ~ShardJob();
+
+  // Promises that the merger gets no other result. The job then does not load the rows before the
+  // offset of LIMIT.
+  void AssumeOnlyShard();
+
+  // The first round.
+  bool CollectStatistics(Budget& budget);
+  const TextStatistics& statistics() const;
+
+  // `find` returns null if the key is gone.
+  bool Run(absl::FunctionRef<const Entry*(std::string_view key)> find, UnixMillis now,
+           Budget& budget);
+  // REQUIRES: Run() is done.
+  absl::StatusOr<ShardResult> TakeResult();
+  // Matches that were no longer documents when the job loaded them. The result omits them.
+  const std::vector<std::string>& vanished_keys() const;
+
+ private:
+  class State;
+  const std::unique_ptr<State> state_;
+};
+
+}  // namespace slotmesh::node::search
+
+#endif  // SLOTMESH_NODE_SEARCH_EXECUTION_SHARD_JOB_H_

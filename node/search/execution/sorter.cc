@@ -1,0 +1,41 @@
+#include "node/search/execution/sorter.h"
+
+#include <algorithm>
+
+#include "slots/base/check.h"
+
+namespace slotmesh::node::search {
+
+void Sorter::Add(ConstRow row, Budget&) {
+  if (step_.end == 0) return;
+  encoded_.clear();
+  AppendRank(&encoded_, row, step_.keys);
+  if (top_.full() && top_.worst().rank() <= encoded_) return;
+
+  // The row takes over the memory of the one that it displaces.
+  Packed packed = top_.full() ? top_.worst() : Packed();
+  packed.rank_size = encoded_.size();
+  for (const Cell& cell : row) {
+    if (!workspace_.error.CheckLimit(encoded_.size() + cell.text.size(), kResultBytesMax,
+                                     "bytes in the result"))
+      return;
+    AppendCell(&encoded_, cell);
+  }
+  if (encoded_.size() > packed.capacity) {
+    packed.capacity = std::max(encoded_.size(), 2 * packed.capacity);
+    packed.bytes = static_cast<char*>(workspace_.of_job.allocate(packed.capacity, 1));
+  }
+  encoded_.copy(packed.bytes, encoded_.size());
+  top_.Add(packed);
+  workspace_.error.CheckLimit(top_.size(), kRowsMax, "rows");
+}
+
+bool Sorter::Drain(Row row, Budget& budget, absl::FunctionRef<void()> visit) {
+  return top_.Drain(budget, [&](const Packed& packed) {
+    std::string_view cells(packed.bytes + packed.rank_size, packed.capacity - packed.rank_size);
+    CHECK(TakeRow(&cells, row));
+    visit();
+  });
+}
+
+}  // namespace slotmesh::node::search

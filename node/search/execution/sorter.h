@@ -1,0 +1,42 @@
+// Keeps the rows before the end of a SortStep, and returns them in order. The caller skips those
+// before its beginning. Thread-compatible, and borrows its arguments.
+#ifndef SLOTMESH_NODE_SEARCH_EXECUTION_SORTER_H_
+#define SLOTMESH_NODE_SEARCH_EXECUTION_SORTER_H_
+
+#include <string>
+#include <string_view>
+
+#include "node/search/execution/collector.h"
+#include "node/search/execution/top_heap.h"
+#include "node/search/execution/workspace.h"
+
+namespace slotmesh::node::search {
+
+class Sorter final : public Collector {
+ public:
+  Sorter(const SortStep& step, Workspace& workspace)
+      : step_(step), workspace_(workspace), top_(step.end) {}
+
+  void Add(ConstRow row, Budget& budget) override;
+  bool Drain(Row row, Budget& budget, absl::FunctionRef<void()> visit) override;
+
+ private:
+  // The row's rank, followed by its cells.
+  struct Packed {
+    std::string_view rank() const { return {bytes, rank_size}; }
+    bool operator<(const Packed& other) const { return rank() < other.rank(); }
+
+    char* bytes = nullptr;
+    size_t rank_size = 0;
+    size_t capacity = 0;
+  };
+
+  const SortStep& step_;
+  Workspace& workspace_;
+  TopHeap<Packed> top_;
+  std::string encoded_;
+};
+
+}  // namespace slotmesh::node::search
+
+#endif  // SLOTMESH_NODE_SEARCH_EXECUTION_SORTER_H_

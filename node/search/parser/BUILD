@@ -1,0 +1,21 @@
+# Parses definitions, queries and requests into plain values.
+load("//bazel:folder.bzl", "cc_folder", "cc_tests")
+load("//bazel:fuzz.bzl", "fuzz_test")
+load("//bazel:optimisation.bzl", "COLD")
+
+cc_folder(
+    name = "parser",
+    levels = {
+        "aggregate_steps.cc": COLD,
+        "definition_words.cc": COLD,
+        "expression_parser.cc": COLD,
+    },
+    deps = [
+        "//node/data",
+        "//node/json",
+        "//node/resp",
+        "//node/search/text",
+        "//slots",
+        "@absl",
+    ],
+)

@@ -1,0 +1,195 @@
+#include "node/search/parser/step_builder.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "node/search/parser/limits.h"
+#include "node/search/parser/schema.h"
+
+namespace slotmesh::node::search {
+
+StepBuilder::StepBuilder(Request& request, FirstError& error)
+    : request_(request), definition_(*request.definition), error_(error) {
+  constexpr size_t kUsualColumns = 8;
+  request.columns.reserve(kUsualColumns);
+  AddColumn({Column::Source::kKey});
+  for (size_t i = 0; i < request.query.vectors.size(); ++i) {
+    const VectorQuery& vector = request.query.vectors[i];
+    const std::string& name = vector.distance_name;
+    const ColumnId column = AddColumn({Column::Source::kDistance, i});
+    if (FindField(definition_, name)) error.Fail("Property `", name, "` already exists in schema");
+    if (FindShown(name)) error.Fail("Property `", name, "` specified more than once");
+    if (!name.empty()) Show(name, column);
+    if (!vector.count) continue;
+    order_ = {{column}};
+    AddStep(SortStep{.keys = order_, .end = *vector.count});
+  }
+}
+
+ColumnId StepBuilder::AddColumn(Column column) {
+  request_.columns.push_back(std::move(column));
+  error_.CheckLimit(request_.columns.size(), kColumnsMax, "properties");
+  return request_.columns.size() - 1;
+}
+
+ColumnId StepBuilder::AddText(std::string_view name) {
+  if (!error_.CheckLimit(name.size(), kNameBytesMax, "bytes in a name")) return kKeyColumn;
+  const std::optional<FieldId> id = FindField(definition_, name);
+  if (!id && name == "__key") return AddColumn({Column::Source::kKey});
+  return AddColumn({.source = Column::Source::kText,
+                    .identifier = id ? definition_.fields[*id].identifier : std::string(name)});
+}
+
+ColumnId StepBuilder::AddValue(std::string_view name) {
+  const std::optional<FieldId> id = FindField(definition_, name);
+  if (!id || definition_.fields[*id].type != FieldType::kNumeric) return AddText(name);
+  const Field& field = definition_.fields[*id];
+  if (!field.no_index) return AddColumn({Column::Source::kIndexedNumber, *id});
+  return AddColumn({.source = Column::Source::kNumber, .identifier = field.identifier});
+}
+
+ColumnId StepBuilder::AddSortable(std::string_view name) {
+  const std::optional<FieldId> id = FindField(definition_, name);
+  if (!id) {
+    error_.Fail("Property `", name, "` not loaded nor in schema");
+    return kKeyColumn;
+  }
+  const Field& field = definition_.fields[*id];
+  if (!field.sortable || field.unnormalized) return AddValue(name);
+  return AddColumn({.source = Column::Source::kFoldedText, .identifier = field.identifier});
+}
+
+void StepBuilder::Show(std::string_view name, ColumnId column) {
+  if (!error_.CheckLimit(name.size(), kNameBytesMax, "bytes in a name")) return;
+  for (Property& property : request_.shown) {
+    if (property.name != name) continue;
+    property.column = column;
+    return;
+  }
+  request_.shown.push_back({std::string(name), column});
+  error_.CheckLimit(request_.shown.size(), kColumnsMax, "properties");
+}
+
+void StepBuilder::ShowDocument() {
+  if (definition_.on_json) return Show("$", AddText("$"));
+  if (!request_.all_fields) request_.all_fields = AddColumn({Column::Source::kAllFields});
+}
+
+std::optional<ColumnId> StepBuilder::FindShown(std::string_view name) const {
+  for (const Property& property : request_.shown) {
+    if (property.name == name) return property.column;
+  }
+  return std::nullopt;
+}
+
+ColumnId StepBuilder::Resolve(std::string_view name) {
+  if (const std::optional<ColumnId> column = FindShown(name)) return *column;
+  if (grouped_) error_.Fail("Property `", name, "` not loaded nor in pipeline");
+  const ColumnId column = request_.all_fields ? AddValue(name) : AddSortable(name);
+  Show(name, column);
+  return column;
+}
+
+void StepBuilder::Apply(Expression expression, std::string_view name) {
+  const ColumnId output = AddColumn();
+  AddStep(ApplyStep{std::move(expression), output});
+  Show(name, output);
+}
+
+void StepBuilder::Filter(Expression condition) {
+  AddStep(FilterStep{std::move(condition)});
+  open_sort_.reset();
+}
+
+void StepBuilder::Group(GroupStep step) {
+  AddStep(std::move(step));
+  grouped_ = true;
+  order_.clear();
+  open_sort_.reset();
+  unlimited_sort_.reset();
+  request_.shown.clear();
+  request_.all_fields.reset();
+}
+
+void StepBuilder::Sort(std::vector<SortKey> keys) {
+  if (open_sort_has_keys_) open_sort_.reset();
+  if (open_sort_) {
+    // The keys may come from an APPLY behind the LIMIT.
+    const auto limit = request_.steps.begin() + static_cast<ptrdiff_t>(*open_sort_);
+    std::rotate(limit, limit + 1, request_.steps.end());
+    open_sort_ = request_.steps.size() - 1;
+  } else {
+    unlimited_sort_ = request_.steps.size();
+  }
+  order_ = std::move(keys);
+  OpenSort().keys = order_;
+  open_sort_has_keys_ = true;
+}
+
+void StepBuilder::Limit(uint64_t offset, uint64_t count) {
+  SortStep& sort = OpenSort();
+  sort.begin = offset;
+  sort.end = count == 0 ? 0 : offset + count;
+  unlimited_sort_.reset();
+}
+
+void StepBuilder::Finish() {
+  std::vector<Step>& steps = request_.steps;
+  if (unlimited_sort_) std::get<SortStep>(steps[*unlimited_sort_]).end = kDefaultRows;
+  if (request_.query.has_knn()) FuseWithNearest();
+  for (size_t& at = request_.merge_step;; ++at) {
+    if (at == steps.size()) steps.emplace_back(SortStep());
+    MarkEarly(steps[at]);
+    if (std::holds_alternative<SortStep>(steps[at]) || std::holds_alternative<GroupStep>(steps[at]))
+      return;
+  }
+}
+
+void StepBuilder::AddStep(Step step) {
+  request_.steps.push_back(std::move(step));
+  error_.CheckLimit(request_.steps.size(), kStepsMax, "steps");
+}
+
+SortStep& StepBuilder::OpenSort() {
+  if (!open_sort_) {
+    open_sort_ = request_.steps.size();
+    open_sort_has_keys_ = false;
+    AddStep(SortStep{order_});
+  }
+  return std::get<SortStep>(request_.steps[*open_sort_]);
+}
+
+// A sort by distance right behind the KNN only narrows its rows.
+void StepBuilder::FuseWithNearest() {
+  std::vector<Step>& steps = request_.steps;
+  const SortStep& nearest = std::get<SortStep>(steps[0]);
+  SortStep* const next = steps.size() > 1 ? std::get_if<SortStep>(&steps[1]) : nullptr;
+  if (next == nullptr || next->keys != nearest.keys) return;
+  next->end = std::min(next->end, nearest.end);
+  steps.erase(steps.begin());
+}
+
+void StepBuilder::MarkEarly(const Expression& expression) {
+  if (expression.type == Expression::Type::kColumn)
+    request_.columns[expression.column].early = true;
+  for (const Expression& operand : expression.operands) MarkEarly(operand);
+}
+
+void StepBuilder::MarkEarly(const std::vector<SortKey>& keys) {
+  for (const SortKey& key : keys) request_.columns[key.column].early = true;
+}
+
+void StepBuilder::MarkEarly(const Step& step) {
+  if (const auto* apply = std::get_if<ApplyStep>(&step)) return MarkEarly(apply->expression);
+  if (const auto* filter = std::get_if<FilterStep>(&step)) return MarkEarly(filter->condition);
+  if (const auto* sort = std::get_if<SortStep>(&step)) return MarkEarly(sort->keys);
+  const auto& group = std::get<GroupStep>(step);
+  for (const ColumnId input : group.inputs) request_.columns[input].early = true;
+  for (const Reducer& reducer : group.reducers) {
+    request_.columns[reducer.input].early = true;
+    MarkEarly(reducer.order);
+  }
+}
+
+}  // namespace slotmesh::node::search
