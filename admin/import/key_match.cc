@@ -37,8 +37,8 @@ class ValueHasher final : public node::DigestSink {
 
 struct ValueSummary {
   node::ValueKind kind = node::ValueKind::kString;
-  uint64_t module_type = 0;  // TypeId::NameBits() of a value in a module's form.
-  uint64_t content = 0;      // A digest. The kind kModule has none.
+  std::optional<uint64_t> module_type;  // TypeId::NameBits() of a value in a module's form.
+  uint64_t content = 0;                 // A digest. The kind kModule has none.
   uint64_t groups = 0;
   bool expires_whole = false;  // A hash whose fields are all about to expire.
 };
@@ -112,7 +112,7 @@ std::optional<ValueSummary> SummarisePayload(std::string_view payload, int64_t h
     summary = SummariseObject(**object, horizon_ms);
     (*object)->type->Free(*object);
   }
-  summary.module_type = node::TypeId::NameBits(type_id);
+  if (has_type_id) summary.module_type = node::TypeId::NameBits(type_id);
   return summary;
 }
 

@@ -8,7 +8,9 @@
 #include "absl/functional/function_ref.h"
 #include "gtest/gtest.h"
 #include "node/codec/dump.h"
+#include "node/codec/module_items.h"
 #include "node/codec/rdb_writer.h"
+#include "node/codec/type_id.h"
 #include "node/types/stream.h"
 
 namespace slotmesh::admin {
@@ -116,6 +118,21 @@ TEST_F(KeyMatchTest, ComparesDifferentPayloadsOfModulesByType) {
   EXPECT_EQ(Match(OfModule(1024, "a"), OfModule(1024, "a")), KeyMatch::kEqual);
   EXPECT_EQ(Match(OfModule(1024, "a"), OfModule(1025, "b")), KeyMatch::kSameType);
   EXPECT_EQ(Match(OfModule(1024, "a"), OfModule(2048, "a")), KeyMatch::kOtherType);
+}
+
+TEST_F(KeyMatchTest, ComparesJsonByContentsInEveryKnownVersion) {
+  const auto document = [](int version, std::string_view bytes) {
+    return Payload(Form::kModule2, [&](node::RdbWriter& writer) {
+      writer.Length(node::TypeId::Of("ReJSON-RL", version));
+      node::ItemWriter(writer).Text(bytes);
+      node::ItemWriter(writer).End();
+    });
+  };
+  const std::string cbor = document(4, "\x82\x01\xf5");
+  EXPECT_EQ(Match(cbor, document(3, "[1, true]")), KeyMatch::kEqual);
+  EXPECT_EQ(Match(cbor, document(3, "[2, true]")), KeyMatch::kOtherValue);
+  EXPECT_EQ(Match(cbor, document(99, "unknown")), KeyMatch::kSameType);
+  EXPECT_EQ(Match(cbor, OfModule(1024, "a")), KeyMatch::kOtherType);
 }
 
 TEST_F(KeyMatchTest, ADamagedPayloadNeverEqualsAnotherValue) {

@@ -16,6 +16,8 @@ KINDS = {
                 "call('XREADGROUP', 'GROUP', 'g', 'c', 'STREAMS', key, '>')", 900),
     "arrays": ("call('ARSET', key, 0, text, i)", 300),
     "vector sets": ("call('VADD', key, 'VALUES', 2, 1, i, 'a', 'SETATTR', text)", 520),
+    "JSON documents": ("call('JSON.SET', key, '$', cjson.encode({a = text, b = i}))", 190),
+    "Bloom filters": ("call('BF.ADD', key, i)", 330),
 }
 _BATCH = 5000
 

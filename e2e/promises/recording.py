@@ -69,6 +69,13 @@ _SMALL: Examples = {
     "array": [["ARSET", "0", "a", "b"], ["ARSET", "1000000", "far"], ["ARSEEK", "7"]],
     "vectors": [["VADD", "VALUES", "3", "1", "0.5", "-2", "a", "SETATTR", '{"year": 1999}'],
                 ["VADD", "VALUES", "3", "0", "1", "0", "b"]],
+    "document": [["JSON.SET", "$", '{"a":[1,2.5,null],"b":{"c":"text"}}'],
+                 ["JSON.NUMINCRBY", "$.a[0]", "2"]],
+    "Bloom filter": [["BF.RESERVE", "0.01", "2"], ["BF.MADD", "a", "b", "c"]],
+    "cuckoo filter": [["CF.RESERVE", "16"], ["CF.ADD", "a"], ["CF.ADD", "a"]],
+    "count-min sketch": [["CMS.INITBYDIM", "8", "2"], ["CMS.INCRBY", "a", "3"]],
+    "top items": [["TOPK.RESERVE", "2"], ["TOPK.ADD", "a", "b", "a"]],
+    "t-digest": [["TDIGEST.CREATE"], ["TDIGEST.ADD", "1", "2", "7"]],
 }
 _NUMBERS = [str(i) for i in range(3 * stored.SMALL_MAX)]
 _LARGE: Examples = {

@@ -40,6 +40,12 @@ _READS = {
                "XPENDING * readers - + 10"],
     "array": ["ARSCAN * 0 18446744073709551614", "ARNEXT *"],
     "vectorset": ["VDIM *", "VCARD *", "VEMB * a", "VEMB * b", "VGETATTR * a"],
+    "ReJSON-RL": ["JSON.GET *"],
+    "MBbloom--": ["BF.CARD *", "BF.MEXISTS * a b c d"],
+    "MBbloomCF": ["CF.COUNT * a", "CF.COUNT * b"],
+    "CMSk-TYPE": ["CMS.INFO *", "CMS.QUERY * a b"],
+    "TopK-TYPE": ["TOPK.LIST * WITHCOUNT"],
+    "TDIS-TYPE": ["TDIGEST.BYRANK * 0 1 2"],
 }
 # Times that pass, and how a value lies in memory.
 _PASSING = ("idle", "inactive", "radix-tree-keys", "radix-tree-nodes")

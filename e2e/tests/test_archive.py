@@ -12,7 +12,7 @@ import unittest
 from harness import dist, roots
 from harness.clean_system import CleanSystem
 from harness.installed import read_file
-from harness.modules import module
+from harness.modules import BUILT_IN, module
 from harness.node import Node
 from harness.process import run
 from harness.resp import Connection
@@ -118,7 +118,8 @@ class _Archive(CleanSystem):
         self.shell(f"tar xf {dist.ARCHIVE}; slotmesh-*/bin/slotmesh-node --daemonize yes "
                    "--logfile node.log --loadmodule ~/values.so")
         with wait_until(lambda: Connection(6379), 10, "the node listens") as node:
-            self.assertEqual(len(wait_until(lambda: node.call("MODULE", "LIST"), 10, "loaded")), 1)
+            listed = wait_until(lambda: node.call("MODULE", "LIST"), 10, "loaded")
+            self.assertEqual(len(listed), 1 + len(BUILT_IN))
 
             def used():
                 return int(re.search(rb"used_memory:(\d+)", node.call("INFO", "memory"))[1])

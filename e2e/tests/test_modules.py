@@ -4,7 +4,7 @@ import os
 import shutil
 import signal
 
-from harness.modules import module
+from harness.modules import BUILT_IN, module, module_names
 from harness.node import Node
 from harness.process import run
 from harness.resp import RespError
@@ -86,7 +86,7 @@ class LoadErrorsTest(NodeTest):
         reply = self.node.connect().try_call("MODULE", "LOAD", path, *arguments)
         self.assertIn("Please check the server logs", str(reply))
         self.assertRegex(log_of(self.node), f"Module {path} failed to load: .*{because}")
-        self.assertEqual(self.node.call("MODULE", "LIST"), [])
+        self.assertEqual(module_names(self.node), BUILT_IN)
 
     def test_each_reason_is_in_the_log(self):
         self.refuse("/nowhere/none.so", because="cannot open shared object file")
@@ -138,8 +138,7 @@ class ClusterModulesTest(ClusterTest):
     def load(self, name, nodes=None):
         """On all nodes, or some, if it is not there yet."""
         for node in nodes or self.cluster.nodes:
-            loaded = [words[words.index(b"name") + 1] for words in node.call("MODULE", "LIST")]
-            if name.encode() not in loaded:
+            if name not in module_names(node):
                 self.assertEqual(node.call("MODULE", "LOAD", module(name)), "OK")
 
     def key_of(self, node, tag="k"):

@@ -15,6 +15,7 @@ from harness.process import attempt, json_in, run
 from harness.resp import RespError
 from harness.settings import from_environment
 from harness.single_port import SinglePortCluster, SinglePortNode
+from harness.slots import tag_of_each_slot
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
 
@@ -107,6 +108,34 @@ class UpgradeTest(E2eTest):
             self.restart(node, self.settings.node_binary)
             self.assertTrue(closed())
             self.assertEqual(sum(each.call("DBSIZE") for each in cluster.nodes), 100)
+
+    def test_json_is_written_exactly_while_every_member_knows_it(self) -> None:
+        cluster = Cluster(self.settings, self.path("types"), 3, {"appendonly": "yes"})
+        self.start_released(cluster)
+        new, second, last = cluster.nodes
+        if last.call("COMMAND", "INFO", "json.set") != [None]:
+            self.skipTest("the release has JSON")
+        key = tag_of_each_slot()[cluster.slots_of(new)[0]]
+        write = ("JSON.SET", key, "$", 1)
+
+        def refuses(*words: object) -> bool:
+            with new.connect() as client:
+                return "older version of slotmesh" in str(client.try_call(*words))
+
+        for node in (new, second):
+            self.restart(node, self.settings.node_binary)
+        self.assertTrue(refuses(*write))
+        self.assertTrue(refuses("EVAL", "return redis.call('BF.ADD', KEYS[1], 1)", 1, key))
+        self.restart(last, self.settings.node_binary)
+        wait_until(lambda: new.call(*write), SECONDS, "the write is accepted")
+        self.restart(last, self.settings.old_node_binary)
+        wait_until(lambda: refuses(*write), SECONDS, "the write is refused again")
+        self.assertTrue(refuses("RESTORE", key, 0, new.call("DUMP", key), "REPLACE"))
+        self.assertEqual(new.call("JSON.GET", key), b"1")
+        new.call("CONFIG", "SET", "cluster-require-full-coverage", "no")
+        last.kill()
+        wait_until(lambda: b",fail " in new.call("CLUSTER", "NODES"), SECONDS, "it counts as dead")
+        wait_until(lambda: refuses(*write), SECONDS, "the dead member still counts")
 
     def test_both_releases_read_each_others_load_reports(self) -> None:
         cluster = Cluster(self.settings, self.path("load"), 3, {"appendonly": "yes"})

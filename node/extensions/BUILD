@@ -6,7 +6,21 @@ cc_folder(
     name = "extensions",
     optimise = COLD,
     deps = [
+        "//node/commands/json",
         "//node/engine",
+        "//node/json",
         "//node/types",
+    ],
+)
+
+# The test measures with jemalloc, and the sanitizers bring an allocator of their own.
+cc_tests(
+    name = "jemalloc_tests",
+    tags = ["no-sanitizer"],
+    deps = [
+        ":extensions",
+        "//node/commands/generic",
+        "//node/commands/testing",
+        "@jemalloc",
     ],
 )
