@@ -224,11 +224,13 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
     environment_.Report("copy", "waiting until the replicas have copies");
     if (status = WaitUntil("the copying", &AllHaveCopies); !status.ok()) return status;
   }
-  const std::string with = replicas_made == 0 ? "" : StrCat(" and ", replicas_made, " replicas");
-  environment_.Report("done",
-                      StrCat("the cluster of ", primaries, " primaries", with, " serves all ",
-                             slots::kSlotCount, " slots"),
-                      true);
+  const std::string with =
+      replicas_made == 0 ? "" : StrCat(" and ", Counted(replicas_made, "replica"));
+  environment_.Report(
+      "done",
+      StrCat("the cluster of ", primaries, primaries == 1 ? " primary" : " primaries", with,
+             " serves all ", slots::kSlotCount, " slots"),
+      true);
   return absl::OkStatus();
 }
 
@@ -239,7 +241,7 @@ absl::Status Operations::AssignSlots(const Parts& parts) {
   const size_t primaries = parts.shards.size();
   if (owned < slots::kSlotCount) {
     environment_.Report("assign", StrCat("dealing ", slots::kSlotCount - owned, " slots out to ",
-                                         primaries, " primaries"));
+                                         primaries, primaries == 1 ? " primary" : " primaries"));
     if (auto status = AssignEvenly(parts); !status.ok()) return status;
   }
   if (owned == 0 || primaries == 1) return absl::OkStatus();

@@ -34,5 +34,8 @@ cc_folder(
 
 cc_tests(
     name = "unit_tests",
-    deps = [":rpc"],
+    deps = [
+        ":rpc",
+        "//admin/view:testing",
+    ],
 )

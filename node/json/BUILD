@@ -1,5 +1,5 @@
 # JSON documents and their paths.
-load("//bazel:folder.bzl", "cc_folder", "cc_tests")
+load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
 load("//bazel:fuzz.bzl", "fuzz_test")
 
 cc_folder(
@@ -14,4 +14,20 @@ cc_folder(
         "@rapidjson",
         "@re2",
     ],
+)
+
+cc_testing(
+    name = "testing",
+    deps = [":json"],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [":testing"],
+)
+
+fuzz_test(
+    name = "json_fuzz_test",
+    corpus = glob(["corpus/*"]),
+    deps = [":testing"],
 )
