@@ -1,0 +1,13 @@
+// RedisBloom's stored format of a Count-Min sketch. Pure.
+#ifndef SLOTMESH_NODE_SKETCHES_COUNT_MIN_FORMAT_H_
+#define SLOTMESH_NODE_SKETCHES_COUNT_MIN_FORMAT_H_
+
+#include "node/sketches/sketch_format.h"
+
+namespace slotmesh::node {
+
+SketchFormat CountMinFormat();
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_SKETCHES_COUNT_MIN_FORMAT_H_

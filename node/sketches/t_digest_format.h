@@ -1,0 +1,15 @@
+// RedisBloom's stored format of a t-digest. Pure.
+//
+// The header counts unmerged observations, but the format has no place for them.
+#ifndef SLOTMESH_NODE_SKETCHES_T_DIGEST_FORMAT_H_
+#define SLOTMESH_NODE_SKETCHES_T_DIGEST_FORMAT_H_
+
+#include "node/sketches/sketch_format.h"
+
+namespace slotmesh::node {
+
+SketchFormat TDigestFormat();
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_SKETCHES_T_DIGEST_FORMAT_H_
