@@ -7,8 +7,10 @@ cc_folder(
     optimise = COLD,
     deps = [
         "//node/commands/json",
+        "//node/commands/sketches",
         "//node/engine",
         "//node/json",
+        "//node/sketches",
         "//node/types",
     ],
 )

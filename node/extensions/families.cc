@@ -1,7 +1,9 @@
 #include "node/extensions/families.h"
 
 #include "node/commands/json/json.h"
+#include "node/commands/sketches/sketches.h"
 #include "node/json/json_type.h"
+#include "node/sketches/sketch_types.h"
 
 namespace slotmesh::node {
 
@@ -14,6 +16,8 @@ std::vector<ExtensionFamily> ExtensionFamilies() {
        .categories = Acl::kJson},
       {.module = "bf",
        .enabled = &Config::builtin_sketches,
+       .types = {SketchTypes().begin(), SketchTypes().end()},
+       .commands = SketchCommands(),
        .categories = Acl::kBloom | Acl::kCuckoo | Acl::kCms | Acl::kTopK | Acl::kTDigest,
        .directives = {"bf-error-rate", "bf-initial-size", "bf-expansion-factor", "cf-bucket-size",
                       "cf-initial-size", "cf-max-iterations", "cf-expansion-factor",

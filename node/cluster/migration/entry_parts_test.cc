@@ -200,11 +200,12 @@ TEST_P(StagedPartsTest, RefusesWhatTheSourceNeverSends) {
   EXPECT_TRUE(Feed(Value(RdbType::kHash)).ok());
   EXPECT_TRUE(Feed(Value(RdbType::kHash) + Part("\x01\x01")).message().find("unexpected end") !=
               std::string_view::npos);
-  for (const RdbType form : {RdbType::kHashListpack, RdbType::kModule2, RdbType::kModulePreGa,
-                             static_cast<RdbType>(200)}) {
+  for (const RdbType form :
+       {RdbType::kHashListpack, RdbType::kModulePreGa, static_cast<RdbType>(200)}) {
     EXPECT_FALSE(Feed(Value(form)).ok());
   }
-  EXPECT_FALSE(Feed(Value(RdbType::kHash, "{b}k")).ok());  // Of another slot.
+  EXPECT_FALSE(Feed(Value(RdbType::kModule2) + Part("\x01")).ok());  // Of an unknown type.
+  EXPECT_FALSE(Feed(Value(RdbType::kHash, "{b}k")).ok());            // Of another slot.
   EXPECT_TRUE(Feed(Value(RdbType::kString) + Part("\x02m") + Part("n")).ok());
   EXPECT_FALSE(Feed(Value(RdbType::kString) + Part("\x02m") + Part("no")).ok());
   // Longer than any: 1 << 40 bytes.
