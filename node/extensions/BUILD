@@ -6,7 +6,23 @@ cc_folder(
     name = "extensions",
     optimise = COLD,
     deps = [
+        "//node/commands/json",
+        "//node/commands/sketches",
         "//node/engine",
+        "//node/json",
+        "//node/sketches",
         "//node/types",
+    ],
+)
+
+# The test measures with jemalloc, and the sanitizers bring an allocator of their own.
+cc_tests(
+    name = "jemalloc_tests",
+    tags = ["no-sanitizer"],
+    deps = [
+        ":extensions",
+        "//node/commands/generic",
+        "//node/commands/testing",
+        "@jemalloc",
     ],
 )
