@@ -1,5 +1,6 @@
 """Clusters of slotmesh, Valkey and Redis with the same shape, for benchmarks that compare them."""
 
+import argparse
 import contextlib
 import ctypes
 import dataclasses
@@ -48,6 +49,21 @@ def contenders(
     peers = {name: dataclasses.replace(settings, kind="redis", redis_binary=binary)
              for name, binary in (peer_binaries() if with_peers else {}).items()}
     return {OURS: settings, **peers}
+
+
+def loading(modules: Sequence[str], folder: str) -> dict[str, object]:
+    """The options of a node that loads these files. Options cannot repeat `loadmodule` itself."""
+    if not modules:
+        return {}
+    with tempfile.NamedTemporaryFile("w", suffix=".conf", dir=folder, delete=False) as file:
+        file.writelines(f'loadmodule "{os.path.abspath(path)}"\n' for path in modules)
+    return {"include": file.name}
+
+
+def module_options(options: argparse.Namespace, server: str, folder: str) -> dict[str, object]:
+    """The options that load the modules which the command line gives for this server."""
+    modules = {REDIS: options.redis_module, VALKEY: options.valkey_module}
+    return loading(modules.get(server, ()), folder)
 
 
 def pinned(core: int) -> list[str]:

@@ -5,6 +5,7 @@ import dataclasses
 import unittest
 
 from benchmark.contenders import OURS, formed
+from benchmark.documents import RECORD_BYTES, record
 from benchmark.sweep.run import Result, measure, text
 from benchmark.sweep.subject import InvalidWorkload, Subject
 from benchmark.sweep.tables import WORKLOADS, hashes, lists, sets, strings
@@ -42,6 +43,9 @@ class SweepTest(E2eTest):
     def test_names_are_distinct(self):
         counts = collections.Counter(workload.name for workload in WORKLOADS)
         self.assertEqual([name for name, count in counts.items() if count > 1], [])
+
+    def test_json_records_have_the_stated_size(self):
+        self.assertEqual({len(record(number)) for number in range(0, 900_000, 997)}, {RECORD_BYTES})
 
     def test_invalid_workloads_are_refused(self):
         mislabelled = dataclasses.replace(hashes.SMALL, encoding="hashtable")

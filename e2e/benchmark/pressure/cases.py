@@ -42,6 +42,7 @@ class Case:
     large_keys: int = 0
     fixed_tail_goal: bool = False  # Valkey's p99.9 does not excuse a longer one than the goal.
     peer: str = "Valkey"  # Its name in benchmark.contenders.
+    needs_module: bool = False  # The peer has the hot key's type only with a module.
 
     @property
     def keys(self) -> int:
@@ -72,6 +73,8 @@ _LARGE = (
     # Valkey lacks these types.
     Case("hot-array", "save", "100B", hot="array", large_keys=1_000_000, peer="Redis"),
     Case("hot-vectors", "save", "100B", hot="vectors", large_keys=1_000_000, peer="Redis"),
+    *(Case(f"hot-{hot}", "save", "100B", hot=hot, large_keys=1_000_000, peer="Redis",
+           needs_module=True) for hot in ("json", "bloom")),
 )
 
 

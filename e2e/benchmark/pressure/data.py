@@ -28,7 +28,10 @@ _ADD_ELEMENT = {
     "array": "'ARSET', KEYS[1], i, 'e' .. i",
     "vectors": "'VADD', KEYS[1], 'VALUES', 3, math.random(), math.random(), math.random(), "
                "'e' .. i, 'NOQUANT', 'M', 4, 'EF', 8",
+    "json": "'JSON.ARRAPPEND', KEYS[1], '$.items', cjson.encode({n = i, name = 'e' .. i})",
+    "bloom": "'BF.ADD', KEYS[1], 'e' .. i",
 }
+_BLOOM_CAPACITY_PER_ELEMENT = 40  # At --size 1, the filter has 110 MB.
 
 
 def key_name(number: int) -> str:
@@ -55,6 +58,10 @@ def _plain_keys(case: Case) -> Iterator[Sequence[object]]:
 
 
 def _hot_key(case: Case) -> Iterator[Sequence[object]]:
+    if case.hot == "json":
+        yield ("JSON.SET", HOT_KEY, "$", '{"items":[]}')
+    elif case.hot == "bloom":
+        yield ("BF.RESERVE", HOT_KEY, 0.01, case.hot_elements * _BLOOM_CAPACITY_PER_ELEMENT)
     script = f"for i = ARGV[1], ARGV[2] - 1 do redis.call({_ADD_ELEMENT[case.hot]}) end"
     for first in range(0, case.hot_elements, _ELEMENTS_PER_SCRIPT):
         end = min(first + _ELEMENTS_PER_SCRIPT, case.hot_elements)
@@ -62,8 +69,9 @@ def _hot_key(case: Case) -> Iterator[Sequence[object]]:
 
 
 class DataSets:
-    def __init__(self, peer: Settings, folder: str) -> None:
+    def __init__(self, peer: Settings, modules: dict[str, object], folder: str) -> None:
         self._peer = peer
+        self._options: dict[str, object] = {"rdbcompression": "no", **modules}
         self._folder = folder
 
     def files(self, case: Case) -> list[str]:
@@ -77,7 +85,7 @@ class DataSets:
         path = os.path.join(self._folder, f"{name}.rdb")
         if os.path.exists(path):
             return path
-        node = Node(self._peer, self._folder, {"rdbcompression": "no"}, cluster=False)
+        node = Node(self._peer, self._folder, self._options, cluster=False)
         try:
             node.start()
             fill(node.port, commands)

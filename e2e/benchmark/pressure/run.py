@@ -11,7 +11,7 @@ import time
 import traceback
 from collections.abc import Iterator
 
-from benchmark.contenders import OURS, contenders
+from benchmark.contenders import OURS, contenders, module_options
 from benchmark.pressure.cases import Case, select
 from benchmark.pressure.data import DataSets
 from benchmark.pressure.shard import Shard
@@ -37,12 +37,16 @@ class _Search:
         self, case: Case, workload: Workload, cleanup: contextlib.ExitStack
     ) -> Iterator[Trial]:
         """slotmesh's trial, then Valkey's. In a large case, each ends before the next is loaded."""
-        servers = self._servers[OURS], self._servers[case.peer]
-        data = DataSets(self._servers[case.peer], os.path.join(self._folder, case.peer))
+        servers = OURS, case.peer
+        modules = {name: module_options(self._options, name, self._folder) for name in servers}
+        data = DataSets(self._servers[case.peer], modules[case.peer],
+                        os.path.join(self._folder, case.peer))
         stacks = [cleanup.enter_context(contextlib.ExitStack()) for _ in servers]
         # Valkey serves only 2 s after its start, so it starts before slotmesh is loaded.
-        shards = [Shard(case, settings, self._folder, self._certificates, stack)
-                  for settings, stack in zip(servers, stacks, strict=True)]
+        shards = [
+            Shard(case, self._servers[name], self._folder, self._certificates, stack, modules[name])
+            for name, stack in zip(servers, stacks, strict=True)
+        ]
         for shard, stack in zip(shards, stacks, strict=True):
             shard.load(data.files(case))
             yield Trial(shard, workload, self._options.seconds)
@@ -87,6 +91,12 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> int:
     if options.list:
         print("\n".join(case.name for case in cases))
         return 0
+    lacking = [case for case in cases if case.needs_module and not options.redis_module]
+    for case in lacking:
+        print(f"{case.name} is left out, because it needs --redis-module")
+        cases.remove(case)
+    if not cases:
+        return 2
     search = _Search(options, settings, folder)
     behind = {case.name: findings for case in cases
               if (findings := _report(search, case, options.rounds))}

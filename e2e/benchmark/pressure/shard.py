@@ -76,7 +76,7 @@ class Shard:
     """Starts the nodes, which form their cluster in the background. `cleanup` ends them."""
 
     def __init__(self, case: Case, settings: Settings, folder: str, certificates: Certificates,
-                 cleanup: contextlib.ExitStack) -> None:
+                 cleanup: contextlib.ExitStack, modules: dict[str, object]) -> None:
         self.case = case
         self.settings = settings
         self.ours = settings.kind == "slotmesh"
@@ -88,6 +88,7 @@ class Shard:
         self.primary.options["io-threads"] = case.threads
         for epoch, node in enumerate(self.nodes, 1):
             cleanup.callback(node.release)
+            node.options.update(modules)
             node.start()
             if not self.ours:
                 node.call("CLUSTER", "SET-CONFIG-EPOCH", epoch)

@@ -28,6 +28,10 @@ _HOT_WRITES: dict[str, list[tuple[object, ...]]] = {
     "array": [("ARSET", HOT_KEY, 0, "new")],
     "vectors": [("VADD", HOT_KEY, "VALUES", 3, 1, 2, 3, "new", "NOQUANT", "M", 4, "EF", 8),
                 ("VREM", HOT_KEY, "new")],
+    "json": [("JSON.NUMINCRBY", HOT_KEY, "$.items[0].n", 1)],
+    # Only a new item changes a filter, so each write adds the current time.
+    "bloom": [("EVAL", "return redis.call('BF.ADD', KEYS[1], table.concat(redis.call('TIME')))",
+               1, HOT_KEY)],
 }
 _SLOW = Flow([[encode(("DEBUG", "SLEEP", 0.05))]], rate=10)  # Takes half of the engine's time.
 

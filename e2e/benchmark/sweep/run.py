@@ -13,7 +13,7 @@ import re
 import statistics
 import time
 
-from benchmark.contenders import OURS, contenders, cpu_seconds, formed, pinned
+from benchmark.contenders import OURS, contenders, cpu_seconds, formed, module_options, pinned
 from benchmark.pipelined_load import Load
 from benchmark.sweep.subject import PIPELINE, Subject, requests_per_pipeline
 from benchmark.sweep.tables import WORKLOADS
@@ -91,7 +91,9 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
     with contextlib.ExitStack() as stack:
         subjects = []
         for name, own in contenders(settings, not options.no_peer, options.baseline).items():
-            cluster = stack.enter_context(formed(own, folder, 1, launcher=launcher))
+            modules = module_options(options, name, folder)
+            cluster = stack.enter_context(
+                formed(own, folder, 1, launcher=launcher, options=modules))
             subjects.append(Subject(name, cluster.nodes[0]))
         os.sched_setaffinity(0, {options.client_core})
         for workload in chosen:

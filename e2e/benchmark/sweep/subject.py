@@ -24,7 +24,13 @@ _SIZE_COMMANDS = {
     "stream": "XLEN",
     "array": "ARCOUNT",
     "vectorset": "VCARD",
+    "ReJSON-RL": "JSON.GET",  # A document has no single size, so all of it must stay the same.
+    "MBbloom--": "BF.CARD",
+    "bloomfltr": "BF.CARD",
+    # No command returns only the size of these.
+    **dict.fromkeys(("MBbloomCF", "CMSk-TYPE", "TopK-TYPE", "TDIS-TYPE"), "EXISTS"),
 }
+_MISSES: tuple[object, ...] = (None, [], [None], b"[]")
 
 
 class InvalidWorkload(Exception):
@@ -96,7 +102,10 @@ class Subject:
         self.table = {command.decode().lower() for command in node.call("COMMAND", "LIST")}
 
     def supports(self, workload: Workload) -> bool:
-        return workload.lacking != self.name and workload.command_names(self.table) <= self.table
+        data = workload.data
+        filling = data.fill(data, _FIRST_KEY, range(1)) if data.fill else ()
+        names = workload.command_names(self.table) | {str(one[0]).lower() for one in filling}
+        return workload.lacking != self.name and names <= self.table
 
     @contextlib.contextmanager
     def prepared(self, workload: Workload, clients: int) -> Iterator[Load]:
@@ -129,21 +138,21 @@ class Subject:
     def _check_cycles(self, workload: Workload, control: Connection, dump: bytes) -> None:
         """Checks that cycles find their data, and that only the first changes a key's size."""
         data = workload.data
-        must_find = data.fill is not None and "<missing>" not in workload.cycle
+        must_find = data.fill and data.null_is_miss and "<missing>" not in workload.cycle
         sizes = []
         with self.node.connect() as connection:
             _replies(connection, data.commands(workload.setup, _FIRST_KEY))
             for _ in range(_CHECKED_CYCLES):
                 commands = data.commands(workload.cycle, _FIRST_KEY, data.size // 2, dump)
                 replies = _replies(connection, commands)
-                if must_find and any(reply in (None, [], [None]) for reply in replies):
+                if must_find and any(reply in _MISSES for reply in replies):
                     raise InvalidWorkload("a command finds nothing")
                 sizes.append(_sizes(control))
         if sizes.count(sizes[0]) != len(sizes):
             raise InvalidWorkload(f"the sizes of its keys change: {sizes}")
 
 
-def _sizes(control: Connection) -> list[int]:
+def _sizes(control: Connection) -> list[object]:
     keys = (_FIRST_KEY, other_key(_FIRST_KEY), out_key(_FIRST_KEY))
     types = control.pipeline([["TYPE", key] for key in keys])
     return list(control.pipeline(

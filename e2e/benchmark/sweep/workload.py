@@ -51,6 +51,7 @@ class Data:
     words: Mapping[str, Command] = dataclasses.field(default_factory=dict)
     # The reply to this command is the encoding, or a list that contains it.
     encoding_query: str = "OBJECT ENCODING <key>"
+    null_is_miss: bool = True  # False if a command replies with a null although it finds its key.
 
     @property
     def name(self) -> str:
