@@ -93,6 +93,9 @@ class RowsTest(unittest.TestCase):
     def test_each_row_for_a_server_accepts_one_reply_and_rejects_wrong_ones(self):
         self.check(Exceptions.load().rows, server_verdicts)
 
+    def test_each_row_for_modules_accepts_one_reply_and_rejects_wrong_ones(self):
+        self.check(Exceptions.load_for_modules().rows, server_verdicts)
+
     def test_each_row_for_a_cluster_accepts_one_reply_and_rejects_wrong_ones(self):
         self.check(Judge.load().rows, cluster_verdicts)
 

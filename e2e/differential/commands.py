@@ -21,6 +21,7 @@ from differential import (
     strings,
     users,
 )
+from differential.module_types import documents, sketches
 
 _DATA = {
     "bitmaps": bitmaps.COMMANDS,
@@ -55,6 +56,15 @@ FAMILIES = {
     "users": users.table({**_OTHERS, **_ALL}),
 }
 DATA_FAMILIES = tuple(_DATA)
+# Valkey lacks these families, and Redis needs modules for them.
+MODULE_FAMILIES = {
+    "json": documents.COMMANDS,
+    "bloom": sketches.BLOOM,
+    "cuckoo": sketches.CUCKOO,
+    "count_min": sketches.COUNT_MIN,
+    "top_k": sketches.TOP_K,
+    "t_digest": sketches.T_DIGEST,
+}
 # What each family's keys meet besides.
 _COMMON = {name: keys.COMMANDS[name] for name in (
     b"DEL", b"EXPIRE", b"PERSIST", b"PEXPIREAT", b"TYPE", b"RENAME", b"COPY", b"OBJECT", b"SET",
@@ -72,6 +82,7 @@ _AS_MADE = (
     b"SETEX", b"PSETEX",
     # Valkey 9.1 takes any word for FIELDS.
     b"HTTL", b"HPTTL", b"HEXPIRETIME", b"HPEXPIRETIME", b"HPERSIST", b"HGETDEL",
+    *sketches.AS_MADE,
 )
 _ODD_SHARE = 0.08
 
@@ -103,9 +114,9 @@ class Generator:
 
     def __init__(self, values, family, supported):
         self._values = values
-        self._own = self._weighed(FAMILIES[family], supported)
+        self._own = self._weighed((FAMILIES | MODULE_FAMILIES)[family], supported)
         self._common = self._weighed(_COMMON, supported)
-        self._common_share = _COMMON_SHARE if family in _DATA else 0
+        self._common_share = _COMMON_SHARE if family in _DATA | MODULE_FAMILIES else 0
 
     @staticmethod
     def _weighed(table, supported):

@@ -3,8 +3,12 @@
 import itertools
 from pathlib import Path
 
-from differential.rows import read_rows
+from differential.rows import Row, read_rows
 from differential.rules import RULES
+
+
+def _rows(path: str) -> list[Row]:
+    return read_rows(Path(__file__).parent / path, (*RULES, "end", "skip"))
 
 
 class Exceptions:
@@ -15,7 +19,12 @@ class Exceptions:
 
     @classmethod
     def load(cls):
-        return cls(read_rows(Path(__file__).with_name("exceptions.txt"), (*RULES, "end", "skip")))
+        return cls(_rows("exceptions.txt"))
+
+    @classmethod
+    def load_for_modules(cls) -> "Exceptions":
+        """With the further rows for a peer that is Redis with its modules."""
+        return cls(_rows("exceptions.txt") + _rows("module_types/exceptions.txt"))
 
     def skips(self, command):
         """Whether a command (list of bytes) is never sent."""

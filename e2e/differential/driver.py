@@ -6,7 +6,7 @@ import random
 import time
 
 from differential import races, server
-from differential.commands import Generator
+from differential.commands import MODULE_FAMILIES, Generator
 from differential.compare import comparable_events
 from differential.pair import LOST, exchange
 from differential.replies import elements, head
@@ -32,6 +32,14 @@ _LOOKS = {
     "zset": [[b"ZRANGE", None, b"0", b"-1", b"WITHSCORES"]],
     "stream": [[b"XRANGE", None, b"-", b"+"], [b"XINFO", b"STREAM", None],
                [b"XINFO", b"GROUPS", None], [b"XINFO", b"STREAM", None, b"FULL", b"COUNT", b"0"]],
+    "ReJSON-RL": [[b"JSON.GET", None]],
+    "MBbloom--": [[b"BF.DEBUG", None], [b"BF.SCANDUMP", None, b"1"],
+                  [b"BF.MEXISTS", None, *MEMBERS]],
+    "MBbloomCF": [[b"CF.INFO", None], [b"CF.SCANDUMP", None, b"1"],
+                  [b"CF.MEXISTS", None, *MEMBERS]],
+    "CMSk-TYPE": [[b"CMS.INFO", None], [b"CMS.QUERY", None, *MEMBERS]],
+    "TopK-TYPE": [[b"TOPK.LIST", None, b"WITHCOUNT"], [b"TOPK.COUNT", None, *MEMBERS]],
+    "TDIS-TYPE": [[b"TDIGEST.INFO", None], [b"TDIGEST.QUANTILE", None, b"0", b"0.3", b"0.8", b"1"]],
 }
 # Errors that depend on what a key holds. An expiry cannot cause any other.
 _DATA_ERRORS = (b"-ERR ", b"-WRONGTYPE ", b"-NOGROUP ", b"-BUSYKEY ", b"-BUSYGROUP ")
@@ -91,7 +99,7 @@ class Player:
             if difference is None and whole and listeners:
                 difference = self._compare_events(listeners)
             if difference is None and whole:
-                difference = self._compare_keys()
+                difference = self.compare_keys()
             return difference
         finally:
             for connection in (*connections, *listeners):
@@ -152,7 +160,8 @@ class Player:
         keys = [_key(*event) for events in lists for event in events[at : at + 1]]
         return self._difference(b"events " + names, *shown, [b"EXISTS", *keys])
 
-    def _compare_keys(self):
+    def compare_keys(self):
+        """The first Difference between the servers' data, None if there is none."""
         looks = []
         with self._pair.nodes[0].connect() as peer:
             for database in _DATABASES:
@@ -236,7 +245,9 @@ class Tester:
         commands = [one for one in commands
                     if not self._exceptions.skips(one) and not way.omits(one)]
         directives = server.NAMES if self._family == "server" else ()
-        sequence = Sequence(way, chance.choice(EVENTS), directives)
+        # Redis refuses a subscription while its memory is full.
+        is_deaf = self._family in MODULE_FAMILIES and b"maxmemory" in way.directives
+        sequence = Sequence(way, b"" if is_deaf else chance.choice(EVENTS), directives)
         self.sent += len(commands)
         player = Player(self._pair, self._exceptions)
         found = player.play(sequence, commands)
@@ -271,7 +282,7 @@ class Tester:
         if sequence.events:
             lines.append(f"  (notify-keyspace-events {sequence.events.decode()})")
         lines += [f"    {show(command)[:300]}" for command in commands[-12:]]
-        lines.append(f"  valkey-server: {found.theirs[:4000]!r}")
+        lines.append(f"  the peer:      {found.theirs[:4000]!r}")
         lines.append(f"  slotmesh-node: {found.ours[:4000]!r}")
         return "\n".join(lines)
 

@@ -16,7 +16,7 @@ _CLEAN = [
 
 
 class Pair:
-    """`peer` and `ours` are harness nodes. The peer runs Valkey. Both have `databases` or more."""
+    """`peer` and `ours` are harness nodes. Both have `databases` or more."""
 
     def __init__(self, peer, ours, databases=16):
         self.databases = databases

@@ -6,6 +6,7 @@ So several rules can apply to one reply, and all other bytes must still be equal
 
 import dataclasses
 import functools
+import json
 import math
 import re
 from collections.abc import Callable
@@ -92,6 +93,23 @@ def _unordered(
     return rewrite(theirs), rewrite(ours)
 
 
+def _json_order(all_objects: bool, _row: Row, call: Call, theirs: bytes, ours: bytes) -> Replies:
+    def ordered(members: list[tuple[str, object]]) -> tuple[object, ...]:
+        are_paths = all(name.encode() in call.command[2:] for name, _ in members)
+        return tuple(sorted(members, key=repr) if all_objects or are_paths else members)
+
+    def parsed(reply: bytes) -> object:
+        length, _, text = reply.partition(b"\r\n")
+        # Numbers keep their spelling.
+        return length, json.loads(
+            text, object_pairs_hook=ordered, parse_int=str.encode, parse_float=str.encode)
+
+    try:
+        return theirs, theirs if parsed(theirs) == parsed(ours) else ours
+    except ValueError:
+        return theirs, ours
+
+
 def _added(row: Row, _call: Call, theirs: bytes, ours: bytes) -> Replies:
     def without_fields(reply: bytes) -> bytes:
         reply = with_elements(reply, [without_fields(part) for part in elements(reply)])
@@ -123,6 +141,8 @@ RULES: dict[str, Rule] = {
     "digits": _digits,
     "sorted": functools.partial(_unordered, elements),
     "pairs": functools.partial(_unordered, pairs),
+    "members": functools.partial(_json_order, True),
+    "paths": functools.partial(_json_order, False),
     "added": _added,
     "covers": _covers,
     "drawn": functools.partial(_choice, choices.is_drawn),

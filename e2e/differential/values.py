@@ -94,6 +94,9 @@ class Values:
     def database(self):
         return self.random.choice(_DATABASES)
 
+    def one(self, *words: bytes) -> bytes:
+        return bytes(self.random.choice(words))
+
     def word(self, *words):
         """One of the words, now and then in another case."""
         word = self.random.choice(words)

@@ -59,7 +59,9 @@ class ClusterDifferentialTest(E2eTest):
         cases = [
             case
             for case in cases_of(one for one in self.requests if not table.may_fail(one))
-            if case.way.name == "plain" and case.keys_name in ("present", "none")
+            if case.way.name == "plain"
+            and case.keys_name
+            in ("none", "absent" if case.request.name in table.CREATING else "present")
         ]
         replies = STATES[0].answers(self.sites[0], cases)
         by_words = {case.request.words: reply for case, reply in zip(cases, replies, strict=True)}

@@ -1,10 +1,13 @@
-"""Random commands get the same replies through the relay as from Valkey alone."""
+"""Random commands get the same replies through the relay as from Valkey alone.
+
+For the types that Valkey lacks, a standalone slotmesh node takes its place.
+"""
 
 import threading
 import types
 
 from differential import crowd
-from differential.commands import DATA_FAMILIES
+from differential.commands import DATA_FAMILIES, MODULE_FAMILIES
 from differential.compare import Exceptions
 from differential.driver import Tester
 from differential.pair import Pair
@@ -19,6 +22,9 @@ COMMANDS = rounds(200, nightly=10_000)
 CROWDS = rounds(10, nightly=1000)
 # The manual states that a full owner refuses EXEC instead of each queued command.
 RELAYED_WAYS = [way for way in WAYS if b"maxmemory" not in way.directives]
+OWN_WAYS = [way for way in WAYS if way.name in ("RESP3", "transactions")]
+# A move compresses a t-digest, which changes later estimates.
+MOVED_MODULE_FAMILIES = [family for family in MODULE_FAMILIES if family != "t_digest"]
 
 
 def by_kind(heard):
@@ -69,18 +75,28 @@ class RelayedPairTest(SinglePortTest):
         owner, _, other = cls.cluster.nodes[:3]
         for number in range(cls.databases):
             cls.cluster.create_database(number, owner)
-        peer = Node(as_valkey(cls.settings), cls.folder, cluster=False)
-        cls.addClassCleanup(peer.release)
-        peer.start()
         relayed = types.SimpleNamespace(port=other.single_port, host=other.host,
                                         connect=other.connect_single, is_running=other.is_running)
         cls.exceptions = Exceptions.load()
-        cls.pair = Pair(peer, relayed, cls.databases)
-        cls.addClassCleanup(cls.pair.close)
+        cls.pair = cls.paired(as_valkey(cls.settings), relayed)
+        cls.own_pair = cls.paired(cls.settings, relayed)
+
+    @classmethod
+    def paired(cls, settings, relayed):
+        peer = Node(settings, cls.folder, cluster=False)
+        cls.addClassCleanup(peer.release)
+        peer.start()
+        pair = Pair(peer, relayed, cls.databases)
+        cls.addClassCleanup(pair.close)
+        return pair
 
     def compare_family(self, family, seed="1"):
-        tester = Tester(self.pair, self.exceptions, family, seed)
-        tester.run(COMMANDS, RELAYED_WAYS)
+        is_own = family in MODULE_FAMILIES
+        pair = self.own_pair if is_own else self.pair
+        for one in (self.pair, self.own_pair):
+            one.clean()  # Each pair resets only the directives that it has changed.
+        tester = Tester(pair, self.exceptions, family, seed)
+        tester.run(COMMANDS, OWN_WAYS if is_own else RELAYED_WAYS)
         self.assertFalse(tester.reports, "\n\n".join(tester.reports.values()))
         self.assertGreater(tester.compared, tester.sent / 5)
         return tester
@@ -93,7 +109,7 @@ class RelayedPairTest(SinglePortTest):
 @needs_valkey
 @expand_cases
 class SinglePortDifferentialTest(RelayedPairTest):
-    @cases(*DATA_FAMILIES)
+    @cases(*DATA_FAMILIES, *MODULE_FAMILIES)
     def test_random_commands_for(self, family):
         self.compare_family(family)
 
@@ -138,7 +154,7 @@ class MovingDifferentialTest(RelayedPairTest):
         seed = 0
         while mover.events < rounds(10, nightly=400) and mover.failure is None:
             seed += 1
-            for family in ("strings", "lists", "streams"):
+            for family in ("strings", "lists", "streams", *MOVED_MODULE_FAMILIES):
                 tester = self.compare_family(family, seed=str(seed))
                 # A fault of a move shows once, because the replay meets another moment.
                 self.assertFalse(tester.unrepeated, "\n\n".join(tester.unrepeated))

@@ -40,6 +40,12 @@ _VALUES = {
     "sorted-set": ["ZADD {} 1 1"],
     "stream": ["XADD {} 1-0 1 1", "XGROUP CREATE {} 1 0", "XREADGROUP GROUP 1 1 STREAMS {} >"],
     "vector_set": ["VADD {} VALUES 1 1 1"],
+    "JSON": ['JSON.SET {} $ {{"a":[1],"n":1,"s":"1","t":true}}'],
+    "BF": ["BF.ADD {} 1"],
+    "CF": ["CF.ADD {} 1"],
+    "CMS": ["CMS.INITBYDIM {} 2 2"],
+    "TOPK": ["TOPK.RESERVE {} 1"],
+    "TDIGEST": ["TDIGEST.CREATE {}", "TDIGEST.ADD {} 1"],
 }
 
 

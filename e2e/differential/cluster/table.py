@@ -21,6 +21,7 @@ _BY_NAME = {
     "cursor": "0",
     "node-id": PRIMARY_ID,
     "numkeys": "2",
+    "path": "$.*",
     "sha1": SCRIPT_HASH,
     "shardchannel": KEY,
     "timeout": "0.001",
@@ -32,8 +33,14 @@ _BY_TYPE = {"key": KEY, "pattern": "nothing*", "unix-time": "4000000000000"}
 _ARGUMENTS = {
     "ACL DRYRUN": "default PING",
     "ACL GETUSER": "default",
+    "BF.LOADCHUNK": f"{KEY} 2 1",
+    "BF.RESERVE": f"{KEY} 0.1 10",
+    "CF.LOADCHUNK": f"{KEY} 2 1",
+    "CF.RESERVE": f"{KEY} 10",
     "CLIENT IMPORT-SOURCE": "OFF",
     "CLUSTERSCAN": "0-{b}-0",
+    "CMS.INITBYPROB": f"{KEY} 0.1 0.1",
+    "CMS.MERGE": f"{KEY} 1 {KEY}",
     "COMMAND DOCS": "get",
     "COMMAND GETKEYS": "GET k",
     "COMMAND GETKEYSANDFLAGS": "GET k",
@@ -54,6 +61,7 @@ _ARGUMENTS = {
     "GEOSEARCH": f"{KEY} FROMMEMBER 1 BYRADIUS 1 m",
     "GEOSEARCHSTORE": f"{KEY} {KEY} FROMMEMBER 1 BYRADIUS 1 m",
     "HOTKEYS START": "METRICS 1 CPU",
+    "JSON.STRAPPEND": f'{KEY} $.s "1"',
     "MIGRATE": f"127.0.0.1 {SINK_PORT} {KEY} 0 60000 REPLACE",
     "PFDEBUG": f"ENCODING {KEY}",
     "RESTORE": f"{KEY} 0 {PAYLOAD} REPLACE",
@@ -62,6 +70,7 @@ _ARGUMENTS = {
     "SELECT": "0",
     "SERVERLOAD CLIENTS": "memory 1",
     "SUNSUBSCRIBE": f"{KEY}",
+    "TDIGEST.TRIMMED_MEAN": f"{KEY} 0 1",
     "TRIMSLOTS": "RANGES 1 9000 9000",
     "VADD": f"{KEY} VALUES 1 1 2",
     "VRANGE": f"{KEY} - +",
@@ -124,6 +133,11 @@ _FAILING = frozenset({
     "SERVERBACKUP KEEP", "SERVERBACKUP SELECT", "SERVERLOAD KEYS", "SERVERADMIN NEXT", "SWAPDB",
 })
 
+# These succeed only if their key is absent.
+CREATING = frozenset({
+    "BF.RESERVE", "CF.RESERVE", "CMS.INITBYDIM", "CMS.INITBYPROB", "TDIGEST.CREATE", "TOPK.RESERVE",
+})
+
 _KINDS_BY_COMMAND = {"SORT": "list", "SORT_RO": "list"}
 
 
@@ -131,7 +145,7 @@ _KINDS_BY_COMMAND = {"SORT": "list", "SORT_RO": "list"}
 class Request:
     name: str  # Such as "CONFIG GET".
     words: tuple[str, ...]
-    kind: str  # The command's group, which tells the type of its keys.
+    kind: str  # The command's group or its prefix before a dot, which tells the type of its keys.
     flags: frozenset[str]
 
     @property
@@ -170,7 +184,8 @@ def _requests(info: list[Any], docs: dict[bytes, Any]) -> Iterator[Request]:
     given = _HARMLESS.get(name, _ARGUMENTS.get(name))
     generated = [word for argument in docs.get(b"arguments", ()) for word in _words(argument)]
     words = (*name.split(), *(generated if given is None else given.split()))
-    kind = _KINDS_BY_COMMAND.get(name, docs[b"group"].decode())
+    prefix, dot, _ = name.partition(".")
+    kind = prefix if dot else _KINDS_BY_COMMAND.get(name, docs[b"group"].decode())
     yield Request(name, words, kind, frozenset(flags))
 
 

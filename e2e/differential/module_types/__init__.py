@@ -1,0 +1,1 @@
+"""JSON and the sketches, which slotmesh has built in and for which Redis needs modules."""
