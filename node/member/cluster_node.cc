@@ -369,7 +369,7 @@ void ClusterNode::Tick() {
   state_->EndWaitForLease();
   state_->EndWaitForMap();
   synced_writes_->Tick();
-  own_proposals_->Tick(/*has_loaded=*/role_->loaded());
+  own_proposals_->Tick(/*has_loaded=*/role_->loaded(), observer_->machines());
   router_->Tick();
   if (libraries_ != nullptr) libraries_->Tick();
   if (HasTimedWork()) ScheduleFastTick();

@@ -19,9 +19,9 @@ OwnProposals::OwnProposals(ClusterState& state, Engine& engine, Log& log, IsDura
   held_slots_.NoteStartingMap(picture.remembered != nullptr ? *picture.remembered : *picture.map);
 }
 
-void OwnProposals::Tick(bool has_loaded) {
+void OwnProposals::Tick(bool has_loaded, const slots::Machines& machines) {
   FollowSlots();
-  MigrateReplica();
+  MigrateReplica(machines);
   ResumeEmpty();
   SettleKeys(has_loaded);
   leftover_ = InspectKeys().slots;
@@ -42,13 +42,14 @@ void OwnProposals::FollowSlots() {
   if (out.move.has_value()) state_.link().Propose(*out.move, [](const absl::Status&) {});
 }
 
-void OwnProposals::MigrateReplica() {
+void OwnProposals::MigrateReplica(const slots::Machines& machines) {
   const Config& config = engine_.config;
   const std::optional<ledger::ReplicaAssigned> move = replica_migration_.Step(
       state_.map(), {state_.self_id(), state_.link().boot()},
       [this](const slots::NodeId& node) { return state_.IsUp(node); },
       {.allowed = config.cluster_allow_replica_migration && state_.ok(),
-       .barrier = config.cluster_migration_barrier},
+       .barrier = config.cluster_migration_barrier,
+       .machines = machines},
       engine_.now_ms);
   if (!move.has_value()) return;
   log_.Notice(StrCat("The primary of shard ", move->shard.ToHex(),

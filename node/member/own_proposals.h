@@ -34,7 +34,7 @@ class OwnProposals {
   // This process has found no data files, and its configuration keeps none.
   void NoteStartWithoutPersistence() { empty_primary_.emplace(); }
   // `hz` times a second. `has_loaded`: the node's files have been.
-  void Tick(bool has_loaded);
+  void Tick(bool has_loaded, const slots::Machines& machines = {});
   // Call for each new picture too, because a node may become a replica, take its copy and be
   // removed between two ticks.
   void SettleKeys(bool has_loaded);
@@ -48,7 +48,7 @@ class OwnProposals {
 
  private:
   void FollowSlots();
-  void MigrateReplica();
+  void MigrateReplica(const slots::Machines& machines);
   void ResumeEmpty();
   void SettleDatabases();
   HeldSlots::Held InspectKeys() const;

@@ -1,6 +1,7 @@
 #include "node/cluster/policy/replica_migration.h"
 
 #include <algorithm>
+#include <tuple>
 #include <vector>
 
 namespace slotmesh::node {
@@ -26,17 +27,24 @@ bool IsOrphaned(const slots::ShardInfo& shard, IsUp is_up) {
 }
 
 // Of all that could go, the one that does.
-std::optional<slots::NodeId> WhoGoes(const slots::SlotMap& map, IsUp is_up) {
-  size_t most = 0;
-  std::optional<slots::NodeId> first;
+std::optional<slots::NodeId> WhoGoes(const slots::SlotMap& map, const slots::ShardInfo& orphan,
+                                     const slots::Machines& machines, IsUp is_up) {
+  const auto machine_of = [&](const slots::NodeId& id) { return machines.Of(*map.FindNode(id)); };
+  std::vector<std::tuple<int64_t, bool, bool, slots::NodeId>> ranked;
   for (const slots::ShardInfo& shard : map.data().shards) {
+    if (!is_up(shard.primary)) continue;
     const std::vector<slots::NodeId> movable = MovableReplicas(map, shard, is_up);
-    if (!is_up(shard.primary) || movable.empty() || movable.size() < most) continue;
-    const slots::NodeId smallest = *std::min_element(movable.begin(), movable.end());
-    if (movable.size() > most || smallest < first) first = smallest;
-    most = movable.size();
+    const auto is_apart = [&](const slots::NodeId& id) {
+      return machine_of(id) != machine_of(shard.primary);
+    };
+    for (const slots::NodeId& id : movable) {
+      const bool is_last_apart = is_apart(id) && std::ranges::count_if(movable, is_apart) == 1;
+      ranked.emplace_back(-std::ssize(movable), is_last_apart,
+                          machine_of(id) == machine_of(orphan.primary), id);
+    }
   }
-  return first;
+  if (ranked.empty()) return std::nullopt;
+  return std::get<slots::NodeId>(std::ranges::min(ranked));
 }
 
 }  // namespace
@@ -61,7 +69,7 @@ std::optional<ledger::ReplicaAssigned> ReplicaMigration::Step(const slots::SlotM
     orphaned_since_ms_ = now_ms;
   }
   if (now_ms - orphaned_since_ms_ < kOrphanedMillis || now_ms < next_ms_) return std::nullopt;
-  if (WhoGoes(map, is_up) != self.node) return std::nullopt;
+  if (WhoGoes(map, *orphan, settings.machines, is_up) != self.node) return std::nullopt;
   next_ms_ = now_ms + kRetryMillis;
   return ledger::ReplicaAssigned{self, orphan->id, orphan->epoch};
 }

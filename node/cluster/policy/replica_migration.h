@@ -3,9 +3,9 @@
 // cluster-migration-barrier).
 //
 // Each replica decides for itself, all by the same rule, so that one goes: of the shards with most
-// live replicas, the live replica with the smallest id. A primary that never had a replica gets
-// none. A step machine of the engine thread, without clock and I/O; REQUIRES: Step() is called now
-// and then.
+// live replicas, the one that leaves both shards best spread over machines, and then that with the
+// smallest id. A primary that never had a replica gets none. A step machine of the engine thread,
+// without clock and I/O; REQUIRES: Step() is called now and then.
 #ifndef SLOTMESH_NODE_CLUSTER_POLICY_REPLICA_MIGRATION_H_
 #define SLOTMESH_NODE_CLUSTER_POLICY_REPLICA_MIGRATION_H_
 
@@ -14,6 +14,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "slots/ledger/entry.h"
+#include "slots/machines.h"
 #include "slots/slot_map.h"
 
 namespace slotmesh::node {
@@ -28,6 +29,7 @@ class ReplicaMigration {
   struct Settings {
     bool allowed = true;
     int64_t barrier = 1;  // Live replicas that its primary keeps.
+    slots::Machines machines = {};
   };
 
   // The move of this replica that is due, if one is; to be proposed.

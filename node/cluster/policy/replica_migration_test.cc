@@ -78,6 +78,16 @@ TEST_F(ReplicaMigrationTest, OneReplicaGoesToAnOrphanedPrimary) {
   EXPECT_FALSE(Goes('d'));
 }
 
+TEST_F(ReplicaMigrationTest, BothShardsKeepACopyOnAnotherMachine) {
+  dead_ = {Node('f')};
+  settings_.machines.Set(Node('b'), 1);
+  EXPECT_FALSE(Goes('b')) << "the rest of its shard shares one machine";
+  EXPECT_TRUE(Goes('c'));
+  for (const char letter : {'c', 'e'}) settings_.machines.Set(Node(letter), 1);
+  EXPECT_FALSE(Goes('b')) << "it shares the orphan's machine";
+  EXPECT_TRUE(Goes('d'));
+}
+
 TEST_F(ReplicaMigrationTest, NobodyGoesWithoutNeed) {
   EXPECT_FALSE(Goes('b'));
   dead_ = {Node('f'), Node('e')};
