@@ -317,6 +317,16 @@ TEST_F(OperationsTest, ReplicasOfARemovedNodeGoToTheOthers) {
   EXPECT_EQ(control.data_.nodes.size(), 2u);
 }
 
+TEST_F(OperationsTest, RemovingTheLastReplicaOfAShardWarns) {
+  slots::SlotMapData data = TestMapData({"0-16383", ""});
+  data.nodes[1].shard = TestShard(1);
+  data.shards.pop_back();
+  data.shards[0].replicas = {TestNode(2)};
+  FakeControl control(data);
+  ASSERT_EQ(Make(control).RemoveNode("127.0.0.1:7001"), absl::OkStatus());
+  EXPECT_EQ(reports_.front().text, "warning: 127.0.0.1:7000 is left without a replica");
+}
+
 TEST_F(OperationsTest, DeadNodeWithSlotsIsNotDrained) {
   FakeControl control(TestMapData({"0-8191", "8192-16383"}));
   control.health_[TestNode(2)] = NodeHealth::kFailed;
