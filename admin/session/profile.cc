@@ -147,6 +147,7 @@ absl::StatusOr<OptionValues> ReadProfile(const std::string& name,
 absl::Status CompleteOptions(const std::string& profile, const CliEnvironment& environment,
                              ConnectOptions* options,
                              const std::vector<std::string*>& typed_nodes) {
+  options->typed_profile = profile;
   RETURN_IF_ERROR(ReadUrls(typed_nodes, options));
   const absl::StatusOr<OptionValues> stored = ReadProfile(
       profile.empty() ? environment.getenv("SLOTMESH_PROFILE").value_or("") : profile, environment);

@@ -31,6 +31,7 @@ struct ConnectOptions {
   std::string tls_key_file;
   std::string tls_ca_file;
   std::string cluster_folder;  // From a profile that `slotmesh init` has written.
+  std::string typed_profile;   // From --profile.
   bool tls = false;            // Clients, too, speak TLS with the node.
   // ChooseNode() tests each of several addresses within the subcommand's own rights.
   LayoutRights rights = LayoutRights::kOperator;

@@ -3,13 +3,16 @@
 #include <optional>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "admin/cli/view/diagnosis.h"
 #include "admin/cli/view/standalone.h"
+#include "admin/diagnosis/finding.h"
 #include "admin/resp/fan_out.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "admin/session/client_probe.h"
 #include "slots/base/status_macros.h"
+#include "slots/base/strings.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {
@@ -60,6 +63,16 @@ struct Surveyor {
     return answers;
   }
 
+  // An advised command must reach the cluster in the same way as this one.
+  void AddProfile(wire::Finding* finding) const {
+    constexpr std::string_view kProgram = "slotmesh ";
+    std::string command = finding->command();
+    if (options.typed_profile.empty() || !command.starts_with(kProgram)) return;
+    command.insert(kProgram.size(), StrCat("--profile ", ShellWord(options.typed_profile), " "));
+    absl::StrReplaceAll({{finding->command(), command}}, finding->mutable_advice());
+    finding->set_command(command);
+  }
+
   wire::ClusterStatus Run(absl::Duration probe_timeout) const {
     wire::ClusterStatus status = cluster.status();
     const absl::Time read_at = environment.now();
@@ -75,6 +88,7 @@ struct Surveyor {
     const Survey survey(replies.begin(), replies.end());
     for (const auto& [id, answers] : survey) TakeNumbers(answers.status, &status);
     Diagnose(survey, read_at, &status);
+    for (wire::Finding& finding : *status.mutable_findings()) AddProfile(&finding);
     return status;
   }
 
