@@ -5,7 +5,7 @@
 namespace slotmesh::node::json {
 
 bool Builder::Open(bool is_object) {
-  if (open_.size() == kDepthMax) return false;
+  if (open_.size() == kStoredDepthMax) return false;
   open_.push_back({.begin = encoded_.size(), .is_object = is_object});
   encoded_.Reserve(kHeadBytes);
   encoded_.Advance(kHeadBytes);

@@ -20,7 +20,7 @@ namespace slotmesh::node::json {
 
 class Builder {
  public:
-  // Returns false if the container would be deeper than kDepthMax.
+  // Returns false if the container would be deeper than kStoredDepthMax.
   [[nodiscard]] bool Open(bool is_object);
   void Close();
   void AddName(std::string_view name);

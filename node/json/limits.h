@@ -8,9 +8,11 @@
 
 namespace slotmesh::node::json {
 
-// Arrays and objects around a value. It bounds every recursion over a document.
-inline constexpr size_t kDepthMax = 128;
-inline constexpr char kTooDeep[] = "recursion limit exceeded: a document has at most 128 levels";
+// Arrays and objects inside each other. Redis loads no deeper document.
+inline constexpr size_t kDepthMax = 127;
+// valkey-json stores one level more. This bounds every recursion over a document.
+inline constexpr size_t kStoredDepthMax = 128;
+inline constexpr char kTooDeep[] = "recursion limit exceeded: a document has at most 127 levels";
 // The memory to which commands may grow a document. A larger one still loads from a file.
 inline constexpr size_t kDocumentBytesMax = size_t{512} << 20;
 inline constexpr char kTooLarge[] = "a JSON document may use at most 512 MiB";

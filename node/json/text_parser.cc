@@ -24,9 +24,10 @@ bool IsAscii(std::string_view text) {
 // Passes the events of RapidJSON's reader to a builder.
 class Events : public rapidjson::BaseReaderHandler<> {
  public:
-  Events(Builder& builder, bool checks_utf8) : builder_(builder), checks_utf8_(checks_utf8) {}
+  Events(Builder& builder, size_t depth_max, bool checks_utf8)
+      : builder_(builder), depth_max_(depth_max), checks_utf8_(checks_utf8) {}
 
-  // Overwrites the text. The reader recurses, and the builder bounds its depth.
+  // Overwrites the text. The reader recurses, and Open() bounds its depth.
   rapidjson::ParseResult Read(Scratch& text) {
     constexpr unsigned kFlags = rapidjson::kParseInsituFlag | rapidjson::kParseNumbersAsStringsFlag;
     *text.Reserve(1) = '\0';
@@ -72,7 +73,10 @@ class Events : public rapidjson::BaseReaderHandler<> {
     builder_.Add(std::move(value));
     return true;
   }
-  bool Open(bool is_object) { return leading_in_ || builder_.Open(is_object) || Fail(kTooDeep); }
+  bool Open(bool is_object) {
+    return leading_in_ || (builder_.depth() < depth_max_ && builder_.Open(is_object)) ||
+           Fail(kTooDeep);
+  }
   bool Close() {
     builder_.Close();
     return true;
@@ -87,6 +91,7 @@ class Events : public rapidjson::BaseReaderHandler<> {
   }
 
   Builder& builder_;
+  const size_t depth_max_;
   const bool checks_utf8_;
   bool leading_in_ = false;
   std::string fault_;
@@ -116,7 +121,7 @@ bool IsUtf8(std::string_view text) {
 absl::StatusOr<Value> ParseText(std::string_view text) {
   if (text.size() > kDocumentBytesMax) return absl::InvalidArgumentError(kTooLarge);
   Builder builder;
-  Events events(builder, !IsAscii(text) || text.find("\\u") != std::string_view::npos);
+  Events events(builder, kDepthMax, !IsAscii(text) || text.find("\\u") != std::string_view::npos);
   Scratch copy;
   copy.Append(text);
   const rapidjson::ParseResult result = events.Read(copy);
@@ -143,7 +148,7 @@ bool PieceParser::Add(std::string_view piece, bool is_last) {
     unparsed_ += piece;
     return true;
   }
-  Events events(builder_, /*checks_utf8=*/false);
+  Events events(builder_, kStoredDepthMax, /*checks_utf8=*/false);
   Scratch text;
   events.LeadIn(text);
   text.Append(unparsed_);

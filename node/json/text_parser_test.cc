@@ -60,6 +60,7 @@ TEST(JsonText, AnErrorNamesItsCauseAndPlace) {
   const std::string deepest = std::string(kDepthMax, '[') + std::string(kDepthMax, ']');
   EXPECT_EQ(Reprinted(deepest), deepest);
   EXPECT_THAT(Reprinted("[" + deepest + "]"), HasSubstr(kTooDeep));
+  EXPECT_TRUE(PieceParser().Add("[" + deepest + "]", /*is_last=*/true));
 }
 
 TEST(JsonText, AWriterStopsAtItsLimit) {
