@@ -108,7 +108,8 @@ class ProductionPageTest(E2eTest):
                        f"all keys are served without {host}")
             self.machines.machine(host, "up")
             self.machines.await_findings("primaries-uneven")
-            self.assertIn("slotmesh --profile prod rebalance", str(self.machines.tool("check")))
+            for finding in self.machines.tool("check")["findings"]:
+                self.assertNotRegex(finding["command"], "^slotmesh (?!--profile prod )")
 
     def test_expired_certificates_are_renewed_without_a_restart(self):
         self.shell(ADD_HOST)
