@@ -68,6 +68,13 @@ void Index::Update(std::string_view key, int slot, const Entry* entry, UnixMilli
   budget.Spend(kNanosPerByte * content.bytes);
 }
 
+bool Index::Describes(const Entry& entry, UnixMillis now) const {
+  const std::optional<DocId> doc = Find(HashedName(entry.key()));
+  return doc.has_value() && reader_.HasRightType(entry) && reader_.Read(entry, now).ok() &&
+         segments_[SegmentOf(*doc)]->InfoOf(LocalOf(*doc)).fingerprint ==
+             reader_.content().fingerprint;
+}
+
 size_t Index::OpenSegment() {
   if (!segments_.empty() && segments_[newest_] != nullptr && segments_[newest_]->is_open())
     return newest_;

@@ -60,6 +60,8 @@ class Index {
   // Frees nearly all memory. Only this and the destructor may follow.
   bool Dismantle(Budget& budget);
 
+  // True if the entry's key is a document, and its indexed fields have not changed since.
+  bool Describes(const Entry& entry, UnixMillis now) const;
   std::string_view KeyOf(DocId doc) const { return segments_[SegmentOf(doc)]->KeyOf(LocalOf(doc)); }
   // The first number of a NUMERIC field, or NaN.
   double NumberOf(DocId doc, FieldId field) const {
@@ -98,7 +100,7 @@ class Index {
   bool FreeRetired(Budget& budget);
 
   const std::shared_ptr<const Definition> definition_;
-  ContentReader reader_;
+  mutable ContentReader reader_;  // It holds only buffers.
   Analyzer analyzer_;
 
   std::vector<std::unique_ptr<Segment>> segments_;
