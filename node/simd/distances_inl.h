@@ -1,4 +1,4 @@
-// The kernels for the distances of vector sets. node/simd/kernels.h states what they do, and
+// The kernels for the distances of vectors. node/simd/kernels.h states what they do, and
 // node/simd/kernels.cc includes this file once for each instruction set.
 #ifndef SLOTMESH_NODE_SIMD_DISTANCES_INL_H_
 #define SLOTMESH_NODE_SIMD_DISTANCES_INL_H_
@@ -19,28 +19,34 @@ using FloatTag = hn::CappedTag<float, kDistanceBlock / sizeof(float)>;
 using Floats = hn::Vec<FloatTag>;
 inline constexpr size_t kFloatVectors = kDistanceBlock / sizeof(Floats);
 
+enum class Factors : uint8_t { kOperands, kDifferences };
+
 // Adds the products of one block. The build forbids the compiler to fuse Mul and Add.
+template <Factors kFactors>
 HWY_INLINE void AddProducts(const char* a, const char* b, Floats (&sums)[kFloatVectors]) {
   const hn::Repartition<uint8_t, FloatTag> bytes;
   for (size_t i = 0; i < kFloatVectors; ++i) {
     const auto left = hn::LoadU(bytes, reinterpret_cast<const uint8_t*>(a) + i * sizeof(Floats));
     const auto right = hn::LoadU(bytes, reinterpret_cast<const uint8_t*>(b) + i * sizeof(Floats));
-    const Floats products = hn::Mul(hn::BitCast(FloatTag(), left), hn::BitCast(FloatTag(), right));
-    sums[i] = hn::Add(sums[i], products);
+    Floats x = hn::BitCast(FloatTag(), left);
+    Floats y = hn::BitCast(FloatTag(), right);
+    if constexpr (kFactors == Factors::kDifferences) x = y = hn::Sub(x, y);
+    sums[i] = hn::Add(sums[i], hn::Mul(x, y));
   }
 }
 
-inline float DotFloats(const char* a, const char* b, size_t size) {
+template <Factors kFactors>
+float SumProducts(const char* a, const char* b, size_t size) {
   const FloatTag tag;
   Floats even[kFloatVectors];
   Floats odd[kFloatVectors];
   for (size_t i = 0; i < kFloatVectors; ++i) even[i] = odd[i] = hn::Zero(tag);
   size_t at = 0;
   for (; at + 2 * kDistanceBlock <= size; at += 2 * kDistanceBlock) {
-    AddProducts(a + at, b + at, even);
-    AddProducts(a + at + kDistanceBlock, b + at + kDistanceBlock, odd);
+    AddProducts<kFactors>(a + at, b + at, even);
+    AddProducts<kFactors>(a + at + kDistanceBlock, b + at + kDistanceBlock, odd);
   }
-  if (at < size) AddProducts(a + at, b + at, even);
+  if (at < size) AddProducts<kFactors>(a + at, b + at, even);
   // SumOfLanes adds in an order that depends on the instruction set.
   float sums[kDistanceBlock / sizeof(float)];
   for (size_t i = 0; i < kFloatVectors; ++i) {

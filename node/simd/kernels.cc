@@ -40,7 +40,8 @@ Kernels Variant() {
           .unite_registers = UniteRegisters,
           .pack_registers = PackRegisters,
           .count_registers = CountRegisters,
-          .dot_floats = DotFloats,
+          .dot_floats = SumProducts<Factors::kOperands>,
+          .sum_squared_differences = SumProducts<Factors::kDifferences>,
           .dot_int8 = DotInt8,
           .count_differing_bits = CountDifferingBits};
 }

@@ -53,6 +53,8 @@ struct Kernels {
   // Rounds each product, and adds the i-th product to partial sum i % 16. Then adds sum i + 8 to
   // sum i, and adds those eight as a balanced tree of neighbours.
   float (*dot_floats)(const char* a, const char* b, size_t size);
+  // The dot product of a - b with itself, summed in the same order.
+  float (*sum_squared_differences)(const char* a, const char* b, size_t size);
   // Multiplies signed bytes. REQUIRES: the result fits.
   int32_t (*dot_int8)(const char* a, const char* b, size_t size);
   uint64_t (*count_differing_bits)(const char* a, const char* b, size_t size);

@@ -273,9 +273,14 @@ TEST_P(KernelsTest, SumsFloatsInTheStatedOrderAtAllLengthsAndAlignments) {
       const std::span<char> a = left.At(place, size);
       const std::span<char> b = right.At(place * 7 % kPlaces, size);
       const std::vector<float> numbers = fill(a);
-      const float expected = PlainDotFloats(numbers, fill(b));
+      std::vector<float> others = fill(b);
+      const float expected = PlainDotFloats(numbers, others);
       ASSERT_EQ(std::bit_cast<uint32_t>(kernels_.dot_floats(a.data(), b.data(), size)),
                 std::bit_cast<uint32_t>(expected))
+          << size << " " << place;
+      for (size_t i = 0; i < others.size(); ++i) others[i] -= numbers[i];
+      ASSERT_EQ(kernels_.sum_squared_differences(a.data(), b.data(), size),
+                PlainDotFloats(others, others))
           << size << " " << place;
     }
   }

@@ -10,6 +10,11 @@ float DotProductOfFloats(const void* a, const void* b, size_t bytes) {
   return simd::kKernels.dot_floats(static_cast<const char*>(a), static_cast<const char*>(b), bytes);
 }
 
+float SquaredDistanceOfFloats(const void* a, const void* b, size_t bytes) {
+  return simd::kKernels.sum_squared_differences(static_cast<const char*>(a),
+                                                static_cast<const char*>(b), bytes);
+}
+
 int32_t DotProductOfInt8(const void* a, const void* b, size_t bytes) {
   return simd::kKernels.dot_int8(static_cast<const char*>(a), static_cast<const char*>(b), bytes);
 }

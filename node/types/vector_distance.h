@@ -17,6 +17,7 @@ constexpr size_t RoundToVectorBlocks(size_t bytes) {
 
 // The vectors are `bytes` long, which is a number of whole blocks; they may start anywhere.
 float DotProductOfFloats(const void* a, const void* b, size_t bytes);
+float SquaredDistanceOfFloats(const void* a, const void* b, size_t bytes);
 // Of signed bytes. REQUIRES: at most kInt8BytesMax, or the sum does not fit.
 inline constexpr size_t kInt8BytesMax = 1 << 17;
 int32_t DotProductOfInt8(const void* a, const void* b, size_t bytes);

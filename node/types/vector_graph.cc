@@ -19,6 +19,10 @@ using Hits = absl::InlinedVector<VectorGraph::Hit, 48>;
 constexpr size_t kWaysMax = 64;
 // Nearer than that, vectors are the same but for rounding.
 constexpr float kSameDistance = 1e-3f;
+// A walk prefetches so many vectors ahead. More would exceed the processor's outstanding misses.
+constexpr size_t kVectorsAhead = 4;
+// The table of a graph up to this size stays in the cache.
+constexpr size_t kCachedNodesMax = 8192;
 
 }  // namespace
 
@@ -34,100 +38,111 @@ int VectorGraph::DrawLevel(absl::BitGenRef random) const {
 
 // --- Searching ---
 
-// What one search on one level has met.
-class VectorGraph::Walk {
- public:
-  Walk(const VectorGraph& graph, size_t effort, const Filter* filter)
-      : graph_(graph), effort_(effort), filter_(filter), seen_(graph.size() / 64 + 1) {
-    found_.reserve(std::min<size_t>(effort, graph.size()));
-    open_.reserve(found_.capacity());
-  }
-
-  // True the first time.
-  bool See(uint32_t number) {
-    uint64_t& word = seen_[number / 64];
-    const uint64_t bit = uint64_t{1} << (number % 64);
-    return (std::exchange(word, word | bit) & bit) == 0;
-  }
-  void Meet(const Hit& hit) {
-    if (found_.size() == effort_ && hit.distance >= found_.front().distance) return;
-    open_.push_back(hit);
-    std::push_heap(open_.begin(), open_.end(), std::greater<>());
-    if (filter_ != nullptr) {
-      ++asked_;
-      if (!filter_->accepts(graph_.at(hit.number))) return;
-    }
-    if (found_.size() == effort_) return ReplaceFarthest(hit);
-    found_.push_back(hit);
-    if (found_.size() == effort_) std::make_heap(found_.begin(), found_.end());
-  }
-  // The nearest one whose links have not been followed. False if none can lead to anything nearer
-  // than what is found.
-  bool Next(Hit* hit) {
-    if (open_.empty() || (filter_ != nullptr && asked_ >= filter_->asked_max)) return false;
-    std::pop_heap(open_.begin(), open_.end(), std::greater<>());
-    *hit = open_.back();
-    open_.pop_back();
-    return found_.size() < effort_ || hit->distance <= found_.front().distance;
-  }
-  // Nearest first.
-  std::vector<Hit> Finish() {
-    std::sort(found_.begin(), found_.end());
-    return std::move(found_);
-  }
-
- private:
-  // One pass down the heap does the work of a pop and a push.
-  void ReplaceFarthest(const Hit& hit) {
-    size_t at = 0;
-    for (size_t child = 1; child < found_.size(); child = 2 * at + 1) {
-      if (child + 1 < found_.size()) child += found_[child] < found_[child + 1];
-      if (!(hit < found_[child])) break;
-      found_[std::exchange(at, child)] = found_[child];
-    }
-    found_[at] = hit;
-  }
-
-  const VectorGraph& graph_;
-  const size_t effort_;
-  const Filter* const filter_;
-  size_t asked_ = 0;
-  std::vector<uint64_t> seen_;
-  std::vector<Hit> open_;   // A heap, the nearest on top.
-  std::vector<Hit> found_;  // Once it is full, a heap with the farthest on top.
-};
-
-std::vector<VectorGraph::Hit> VectorGraph::SearchLevel(const VectorView& query, int level,
-                                                       absl::Span<const Hit> from, size_t effort,
-                                                       const Filter* filter) const {
-  Walk walk(*this, effort, filter);
-  for (const Hit& hit : from) {
-    if (walk.See(hit.number)) walk.Meet(hit);
-  }
-  absl::InlinedVector<uint32_t, 64> fresh(shape_.room(level));
-  size_t unseen = size() - from.size();
-  Hit next;
-  while (unseen > 0 && walk.Next(&next)) {
-    // The processor could not predict a branch on See().
-    size_t count = 0;
-    for (const uint32_t number : nodes_[next.number]->links(shape_, level)) {
-      fresh[count] = number;
-      count += walk.See(number);
-    }
-    unseen -= count;
-    for (size_t i = 0; i < count; ++i) nodes_[fresh[i]]->Prefetch(shape_);
-    for (size_t i = 0; i < count; ++i) walk.Meet({Distance(query, fresh[i]), fresh[i]});
-  }
-  return walk.Finish();
+VectorGraph::Walk::Walk(const VectorGraph& graph, const VectorView& query, int level, size_t effort)
+    : graph_(graph),
+      query_(query),
+      level_(level),
+      effort_(effort),
+      seen_(graph.size() / 64 + 1),
+      fresh_(graph.shape_.room(level)) {
+  found_.reserve(std::min<size_t>(effort, graph.size()));
+  open_.reserve(found_.capacity());
 }
 
-// The nearest node that is met on the way down to above `to_level`.
+// True the first time.
+inline bool VectorGraph::Walk::See(uint32_t number) {
+  uint64_t& word = seen_[number / 64];
+  const uint64_t bit = uint64_t{1} << (number % 64);
+  return (std::exchange(word, word | bit) & bit) == 0;
+}
+
+// One pass down the heap does the work of a pop and a push.
+inline void VectorGraph::Walk::ReplaceFarthest(const Hit& hit) {
+  size_t at = 0;
+  for (size_t child = 1; child < found_.size(); child = 2 * at + 1) {
+    if (child + 1 < found_.size()) child += found_[child] < found_[child + 1];
+    if (!(hit < found_[child])) break;
+    found_[std::exchange(at, child)] = found_[child];
+  }
+  found_[at] = hit;
+}
+
+[[gnu::always_inline]] inline void VectorGraph::Walk::Meet(const Hit& hit, const Accepts* accepts) {
+  const bool beyond_found = found_.size() == effort_ && hit.distance >= found_.front().distance;
+  if (beyond_found && hit.distance > reach_) return;
+  // The links follow the vector.
+  const char* const links = graph_.at(hit.number).vector().bytes + graph_.shape_.vector_bytes();
+  Prefetch(links);
+  Prefetch(links + graph_.shape_.links * sizeof(uint32_t));
+  open_.push_back(hit);
+  std::push_heap(open_.begin(), open_.end(), std::greater<>());
+  if ((accepts != nullptr && !(*accepts)(hit)) || beyond_found) return;
+  if (found_.size() == effort_) return ReplaceFarthest(hit);
+  found_.push_back(hit);
+  if (found_.size() == effort_) std::make_heap(found_.begin(), found_.end());
+}
+
+void VectorGraph::Walk::Start(absl::Span<const Hit> from, const Accepts* accepts) {
+  for (const Hit& hit : from) {
+    if (See(hit.number)) Meet(hit, accepts);
+  }
+  measured_ = from.size();
+}
+
+bool VectorGraph::Walk::Step(const Accepts* accepts) {
+  if (open_.empty() || measured_ == graph_.size()) return false;
+  const Hit next = open_.front();
+  if (found_.size() == effort_ && next > found_.front() && next.distance > reach_) return false;
+  const VectorShape shape = graph_.shape_;
+  Hit* const fresh = fresh_.data();
+  // The processor could not predict a branch on See().
+  size_t count = 0;
+  for (const uint32_t number : graph_.at(next.number).links(shape, level_)) {
+    fresh[count].number = number;
+    count += See(number);
+  }
+  measured_ += count;
+  for (size_t i = 0; i < count; ++i) Prefetch(graph_.nodes_[fresh[i].number]);
+  const auto prefetch = [&](size_t i) {
+    if (i < count) graph_.at(fresh[i].number).Prefetch(shape);
+  };
+  for (size_t i = 0; i < kVectorsAhead; ++i) prefetch(i);
+  std::pop_heap(open_.begin(), open_.end(), std::greater<>());
+  open_.pop_back();
+  // The next step will probably follow these links.
+  if (!open_.empty() && graph_.size() > kCachedNodesMax) {
+    for (const uint32_t number : graph_.at(open_.front().number).links(shape, level_)) {
+      Prefetch(&graph_.nodes_[number]);
+    }
+  }
+  for (size_t i = 0; i < count; ++i) {
+    prefetch(i + kVectorsAhead);
+    fresh[i].distance = graph_.Distance(query_, fresh[i].number);
+  }
+  // Most neighbours are too far. This drops them without a branch.
+  const float bound = found_.size() < effort_ ? INFINITY : std::max(reach_, found_[0].distance);
+  size_t near = 0;
+  for (const Hit hit : absl::MakeSpan(fresh, count)) {
+    fresh[near] = hit;
+    near += !(hit.distance > bound);
+  }
+  for (size_t i = 0; i < near; ++i) Meet(fresh[i], accepts);
+  return true;
+}
+
+std::vector<VectorGraph::Hit> VectorGraph::Walk::Finish() {
+  std::sort(found_.begin(), found_.end());
+  return std::move(found_);
+}
+
 VectorGraph::Hit VectorGraph::Descend(const VectorView& query, int to_level) const {
   Hit nearest = {Distance(query, entry_), entry_};
   for (int level = top(); level > to_level; --level) {
     for (bool moved = true; moved;) {
       moved = false;
-      for (const uint32_t number : nodes_[nearest.number]->links(shape_, level)) {
+      const auto links = nodes_[nearest.number]->links(shape_, level);
+      for (const uint32_t number : links) Prefetch(nodes_[number]);
+      for (const uint32_t number : links) {
         const Hit hit = {Distance(query, number), number};
         if (!(hit < nearest)) continue;
         nearest = hit;
@@ -141,7 +156,18 @@ VectorGraph::Hit VectorGraph::Descend(const VectorView& query, int to_level) con
 std::vector<VectorGraph::Hit> VectorGraph::Nearest(const VectorView& query, size_t effort,
                                                    const Filter* filter) const {
   if (nodes_.empty() || effort == 0) return {};
-  return SearchLevel(query, 0, {Descend(query, 0)}, std::min(effort, nodes_.size()), filter);
+  Walk walk(*this, query, 0, std::min(effort, nodes_.size()));
+  size_t asked = 0;
+  const auto ask = [&](const Hit& hit) {
+    ++asked;
+    return filter->accepts(at(hit.number));
+  };
+  const Walk::Accepts asking = ask;
+  const Walk::Accepts* const accepts = filter == nullptr ? nullptr : &asking;
+  walk.Start({Descend(query, 0)}, accepts);
+  while ((filter == nullptr || asked < filter->asked_max) && walk.Step(accepts)) {
+  }
+  return walk.Finish();
 }
 
 std::vector<VectorGraph::Hit> VectorGraph::NearestOfAll(const VectorView& query, size_t count,
@@ -173,8 +199,10 @@ void VectorGraph::Unlink(uint32_t a, uint32_t b, int level) {
 // to it than their common neighbour is. A link into another direction is worth more.
 bool VectorGraph::IsCovered(const Hit& hit, absl::Span<const Hit> nearer) const {
   const VectorView vector = nodes_[hit.number]->vector();
+  // Only the distances of vector sets have a known scale.
+  const bool same = linking_ == Linking::kDense ? hit.distance <= kSameDistance : hit.distance == 0;
   return std::ranges::any_of(nearer.subspan(0, kWaysMax), [&](const Hit& way) {
-    return hit.distance <= kSameDistance || Distance(vector, way.number) < hit.distance;
+    return same || Distance(vector, way.number) < hit.distance;
   });
 }
 
@@ -200,6 +228,11 @@ bool VectorGraph::MakeRoom(uint32_t number, int level, uint32_t for_whom, uint32
   }
   if (least == for_whom) return false;
   Unlink(number, least, level);
+  const auto reaches_least = [&](uint32_t way) { return at(least).IsLinked(shape_, level, way); };
+  if (linking_ == Linking::kSparse &&
+      std::ranges::any_of(node.links(shape_, level), reaches_least)) {
+    return true;
+  }
   if (nodes_[for_whom]->links(shape_, level).size() + 2 <= links_max &&
       !nodes_[for_whom]->IsLinked(shape_, level, least)) {
     Link(for_whom, least, level);
@@ -207,29 +240,31 @@ bool VectorGraph::MakeRoom(uint32_t number, int level, uint32_t for_whom, uint32
   return true;
 }
 
-// Links a new node to some of the nearest, which are sorted. It gets as many links as the set was
-// made for; on the lowest level later ones may double them.
+// Links a new node to some of the nearest, which are sorted. In a dense graph it gets as many links
+// as the set was made for; on the lowest level later ones may double them.
 void VectorGraph::LinkNew(uint32_t number, int level, absl::Span<const Hit> nearest) {
+  const bool dense = linking_ == Linking::kDense;
+  const uint32_t links_max = dense ? shape_.links : shape_.room(level);
   Hits chosen;
   Hits rest;
   for (const Hit& hit : nearest) {
     (IsCovered(hit, chosen) ? rest : chosen).push_back(hit);
-    if (chosen.size() == shape_.links) break;
+    if (chosen.size() == (shape_.links + links_max) / 2) break;
   }
   for (const Hit& hit : rest) {
-    if (chosen.size() == shape_.links) break;
+    if (!dense || chosen.size() == shape_.links) break;
     chosen.push_back(hit);
   }
   for (const Hit& hit : chosen) {
     // Making room may have linked it already.
     const size_t links = nodes_[number]->links(shape_, level).size();
-    if (links == shape_.links) break;
+    if (links == links_max) break;
     if (nodes_[number]->IsLinked(shape_, level, hit.number)) continue;
     // A full node gives up a link, which the new one takes over: with room for one link only,
     // somebody could be cut off.
     if (nodes_[hit.number]->IsFull(shape_, level) &&
-        (links + 2 > shape_.links ||
-         !MakeRoom(hit.number, level, number, shape_.links / 2, shape_.links))) {
+        (links + 2 > links_max ||
+         !MakeRoom(hit.number, level, number, shape_.links / 2, links_max))) {
       continue;
     }
     Link(number, hit.number, level);
@@ -249,26 +284,39 @@ void VectorGraph::LinkAnyhow(uint32_t number, int level, absl::Span<const Hit> n
   Link(number, other, level);
 }
 
+VectorGraph::Insertion::Insertion(VectorGraph& graph, VectorNode* node, size_t effort)
+    : graph_(graph), node_(node), effort_(effort) {
+  if (graph.nodes_.empty()) return;
+  level_ = std::min(node->level(), graph.top());
+  nearest_by_level_.resize(level_ + 1);
+  walk_.emplace(graph, node->vector(), level_, effort);
+  walk_->Start({graph.Descend(node->vector(), level_)}, nullptr);
+}
+
+bool VectorGraph::Insertion::Step() {
+  if (level_ < 0) return false;
+  if (walk_->Step(nullptr)) return true;
+  nearest_by_level_[level_] = walk_->Finish();
+  if (--level_ < 0) return false;
+  walk_.emplace(graph_, node_->vector(), level_, effort_);
+  walk_->Start(nearest_by_level_[level_ + 1], nullptr);
+  return true;
+}
+
+void VectorGraph::Insertion::Finish() {
+  node_->number = static_cast<uint32_t>(graph_.size());
+  if (graph_.nodes_.empty() || node_->level() > graph_.top()) graph_.entry_ = node_->number;
+  graph_.nodes_.push_back(node_);
+  for (int level = 0; level < std::ssize(nearest_by_level_); ++level) {
+    graph_.LinkNew(node_->number, level, nearest_by_level_[level]);
+  }
+}
+
 void VectorGraph::Insert(VectorNode* node, size_t effort) {
-  const auto number = static_cast<uint32_t>(nodes_.size());
-  const VectorView vector = node->vector();
-  node->number = number;
-  if (nodes_.empty()) {
-    nodes_.push_back(node);
-    entry_ = number;
-    return;
+  Insertion insertion(*this, node, effort);
+  while (insertion.Step()) {
   }
-  const int top_before = top();
-  const Hit start = Descend(vector, node->level());
-  std::vector<std::vector<Hit>> by_level(std::min(node->level(), top_before) + 1);
-  absl::Span<const Hit> from(&start, 1);
-  for (int level = static_cast<int>(by_level.size()) - 1; level >= 0; --level) {
-    from = by_level[level] = SearchLevel(vector, level, from, effort, nullptr);
-  }
-  nodes_.push_back(node);
-  for (int level = 0; level < std::ssize(by_level); ++level)
-    LinkNew(number, level, by_level[level]);
-  if (node->level() > top_before) entry_ = number;
+  insertion.Finish();
 }
 
 // --- Removing ---

@@ -18,8 +18,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <limits>
+#include <optional>
+#include <utility>
 #include <vector>
 
+#include "absl/container/inlined_vector.h"
 #include "absl/functional/function_ref.h"
 #include "absl/random/bit_gen_ref.h"
 #include "absl/types/span.h"
@@ -41,8 +45,15 @@ class VectorGraph {
     absl::FunctionRef<bool(const VectorNode&)> accepts;
     size_t asked_max;  // The search ends when so many were looked at.
   };
+  enum class Linking : uint8_t {
+    kDense,   // A new node gets all the links of its shape, as users of vector sets expect.
+    kSparse,  // It gets fewer if more would lead in the same directions. Searches cost less.
+  };
+  class Walk;
+  class Insertion;
 
-  explicit VectorGraph(const VectorShape& shape) : shape_(shape) {}
+  explicit VectorGraph(const VectorShape& shape, Linking linking = Linking::kDense)
+      : shape_(shape), linking_(linking) {}
   ~VectorGraph();
   VectorGraph(const VectorGraph&) = delete;
   VectorGraph& operator=(const VectorGraph&) = delete;
@@ -65,10 +76,20 @@ class VectorGraph {
   std::vector<Hit> Nearest(const VectorView& query, size_t effort, const Filter* filter) const;
   // The `count` nearest, by a look at every node.
   std::vector<Hit> NearestOfAll(const VectorView& query, size_t count, const Filter* filter) const;
+  // Where a walk on `to_level` starts: the nearest node that the levels above lead to.
+  // REQUIRES: there is a node.
+  Hit Descend(const VectorView& query, int to_level) const;
 
   // Takes nodes with the links that they have; their numbers are their places. False, with nothing
   // taken, if these break an invariant. REQUIRES: the graph is empty.
   bool Adopt(std::vector<VectorNode*>* nodes);
+  // Empties the graph. The caller frees the nodes.
+  std::vector<VectorNode*> Release() { return std::exchange(nodes_, {}); }
+
+  // An owner that must not stall copies a full table to a larger one itself, in steps.
+  const std::vector<VectorNode*>& table() const { return nodes_; }
+  // REQUIRES: `copy` equals table().
+  void set_table(std::vector<VectorNode*> copy) { nodes_ = std::move(copy); }
 
   // Defragmentation: `copy` takes the place of the node with its number, which the caller frees.
   void Replace(VectorNode* copy) { nodes_[copy->number] = copy; }
@@ -78,15 +99,10 @@ class VectorGraph {
   void CheckInvariants() const;
 
  private:
-  class Walk;
-
   float Distance(const VectorView& from, uint32_t to) const {
     return VectorDistance(shape_, from, nodes_[to]->vector());
   }
   float Distance(uint32_t a, uint32_t b) const { return Distance(nodes_[a]->vector(), b); }
-  Hit Descend(const VectorView& query, int to_level) const;
-  std::vector<Hit> SearchLevel(const VectorView& query, int level, absl::Span<const Hit> from,
-                               size_t effort, const Filter* filter) const;
 
   void Link(uint32_t a, uint32_t b, int level);
   void Unlink(uint32_t a, uint32_t b, int level);
@@ -102,6 +118,70 @@ class VectorGraph {
   const VectorShape shape_;
   std::vector<VectorNode*> nodes_;
   uint32_t entry_ = 0;  // A node of the top level.
+  const Linking linking_;
+};
+
+// A search on one level, in steps. It borrows the graph and the query, which must not change.
+class VectorGraph::Walk {
+ public:
+  // Decides whether a near node counts as found. The walk follows its links in both cases.
+  // A null pointer to this accepts all nodes.
+  using Accepts = absl::FunctionRef<bool(const Hit&)>;
+
+  // REQUIRES: effort > 0.
+  Walk(const VectorGraph& graph, const VectorView& query, int level, size_t effort);
+
+  void Start(absl::Span<const Hit> from, const Accepts* accepts);
+  // Measures the neighbours of one node. Returns false if no node can lead to a nearer one.
+  bool Step(const Accepts* accepts);
+  // Up to `effort` accepted nodes, nearest first.
+  std::vector<Hit> Finish();
+
+  // Nodes within this distance count as near, even if `effort` nearer ones are found.
+  void set_reach(float distance) { reach_ = distance; }
+  // The number of nodes whose distance is known.
+  size_t measured() const { return measured_; }
+
+ private:
+  bool See(uint32_t number);
+  void Meet(const Hit& hit, const Accepts* accepts);
+  void ReplaceFarthest(const Hit& hit);
+
+  const VectorGraph& graph_;
+  const VectorView query_;
+  const int level_;
+  const size_t effort_;
+  float reach_ = -std::numeric_limits<float>::infinity();
+  size_t measured_ = 0;
+  std::vector<uint64_t> seen_;
+  std::vector<Hit> open_;               // A heap, the nearest on top.
+  std::vector<Hit> found_;              // Once it is full, a heap with the farthest on top.
+  absl::InlinedVector<Hit, 64> fresh_;  // The neighbours that a step sees for the first time.
+};
+
+// Insert() in steps. Only Finish() changes the graph and takes the node, so the caller may abandon
+// an insertion. Nothing else may change the graph meanwhile.
+class VectorGraph::Insertion {
+ public:
+  Insertion(VectorGraph& graph, VectorNode* node, size_t effort);
+
+  VectorNode* node() const { return node_; }
+  // Returns false once the neighbours on all levels are found.
+  bool Step();
+  // REQUIRES: Step() has returned false.
+  void Finish();
+  // The nearest nodes, nearest first. REQUIRES: Step() has returned false.
+  absl::Span<const Hit> nearest() const {
+    return nearest_by_level_.empty() ? absl::Span<const Hit>() : nearest_by_level_[0];
+  }
+
+ private:
+  VectorGraph& graph_;
+  VectorNode* const node_;
+  const size_t effort_;
+  int level_ = -1;  // The level of the walk.
+  std::optional<Walk> walk_;
+  std::vector<std::vector<Hit>> nearest_by_level_;
 };
 
 }  // namespace slotmesh::node

@@ -1,14 +1,15 @@
 #include "node/types/vector_node.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdlib>
 #include <cstring>
 
+#include "node/data/prefetch.h"
 #include "node/data/size_class.h"
 #include "slots/base/check.h"
 
 namespace slotmesh::node {
-namespace {}  // namespace
 
 size_t VectorShape::plain_bytes() const {
   switch (form) {
@@ -27,6 +28,13 @@ float VectorDistance(const VectorShape& shape, const VectorView& a, const Vector
   float cosine = 0;
   switch (shape.form) {
     case VectorForm::kFloat:
+      if (shape.metric == VectorMetric::kL2) {
+        return SquaredDistanceOfFloats(a.bytes, b.bytes, bytes);
+      }
+      if (shape.metric == VectorMetric::kInnerProduct) {
+        const float product = DotProductOfFloats(a.bytes, b.bytes, bytes);
+        return std::isnan(product) ? INFINITY : 1 - product;
+      }
       cosine = DotProductOfFloats(a.bytes, b.bytes, bytes);
       break;
     case VectorForm::kInt8: {
@@ -131,6 +139,15 @@ void VectorNode::ReplaceLink(const VectorShape& shape, int level, uint32_t to, u
 void VectorNode::set_attributes(std::string_view text) {
   SetMember::Free(attributes_);
   attributes_ = text.empty() ? nullptr : SetMember::New(text);
+}
+
+void VectorNode::Prefetch(const VectorShape& shape) const {
+  constexpr size_t kLine = 64;
+  constexpr size_t kLinesMax = 16;  // The processor goes on by itself.
+  const char* begin = reinterpret_cast<const char*>(this);
+  const size_t bytes = std::min(sizeof(*this) + shape.vector_bytes(), kLinesMax * kLine);
+#pragma nounroll
+  for (size_t at = 0; at < bytes; at += kLine) node::Prefetch(begin + at);
 }
 
 size_t VectorNode::MemoryUsage(const VectorShape& shape) const {

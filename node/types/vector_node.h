@@ -9,14 +9,12 @@
 #ifndef SLOTMESH_NODE_TYPES_VECTOR_NODE_H_
 #define SLOTMESH_NODE_TYPES_VECTOR_NODE_H_
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
 
 #include "absl/types/span.h"
 #include "node/data/memory_mover.h"
-#include "node/data/prefetch.h"
 #include "node/types/set_member.h"
 #include "node/types/vector_distance.h"
 
@@ -32,6 +30,13 @@ enum class VectorForm : uint8_t {
   kBit = 2,   // Whether they are above zero.
 };
 
+// Vector sets use only the cosine. The other metrics need VectorForm::kFloat.
+enum class VectorMetric : uint8_t {
+  kCosine,        // 1 minus the cosine: 0 for the same direction, and 2 for the opposite one.
+  kL2,            // The square of the Euclidean distance.
+  kInnerProduct,  // 1 minus the dot product.
+};
+
 // What all vectors of a set have in common.
 struct VectorShape {
   static constexpr uint32_t kDimensionsMax = 65536;
@@ -41,6 +46,7 @@ struct VectorShape {
 
   uint32_t dimensions = 0;
   VectorForm form = VectorForm::kInt8;
+  VectorMetric metric = VectorMetric::kCosine;
   uint16_t links = 16;  // M of the paper: how many a node is given on each level.
 
   // As the file has it, and in whole blocks.
@@ -50,17 +56,17 @@ struct VectorShape {
   uint32_t room(int level) const { return level == 0 ? 2u * links : links; }
 };
 
-// A vector in its set's form, of length 1 but for what rounding does.
+// A vector in its set's form. For the cosine, its length is 1 except for rounding.
 struct VectorView {
   const char* bytes;
   float norm;   // Length of the vector as it was given.
   float scale;  // kInt8: the biggest number.
 };
 
-// Between 0 for the same direction and 2 for the opposite one: 1 minus the cosine.
+// The distance in the shape's metric. It is infinite if a sum overflows.
 float VectorDistance(const VectorShape& shape, const VectorView& a, const VectorView& b);
 
-// The same as clients see it: from 1 for the same direction to 0 for the opposite one.
+// A cosine distance as clients see it: from 1 for the same direction to 0 for the opposite one.
 inline double VectorScore(float distance) { return 1 - double{distance} / 2; }
 
 class VectorNode {
@@ -88,6 +94,10 @@ class VectorNode {
   void RemoveLink(const VectorShape& shape, int level, uint32_t to);
   void ReplaceLink(const VectorShape& shape, int level, uint32_t to, uint32_t by);
 
+  // A number that the owner chooses. It shares a cache line with the start of the vector.
+  uint32_t label() const { return label_; }
+  void set_label(uint32_t label) { label_ = label; }
+
   // Empty: there are none.
   std::string_view attributes() const {
     return attributes_ == nullptr ? std::string_view() : attributes_->text();
@@ -96,13 +106,7 @@ class VectorNode {
   void RelocateAttributes(MemoryMover& mover) { attributes_ = mover.Move(attributes_); }
 
   // Asks for what measuring the distance to it needs.
-  void Prefetch(const VectorShape& shape) const {
-    constexpr size_t kLine = 64;
-    constexpr size_t kLinesMax = 4;  // The processor goes on by itself.
-    const char* begin = reinterpret_cast<const char*>(this);
-    const size_t bytes = std::min(sizeof(*this) + shape.vector_bytes(), kLinesMax * kLine);
-    for (size_t at = 0; at < bytes; at += kLine) node::Prefetch(begin + at);
-  }
+  void Prefetch(const VectorShape& shape) const;
   // Bytes allocated, attributes included.
   size_t MemoryUsage(const VectorShape& shape) const;
 
@@ -119,6 +123,7 @@ class VectorNode {
   float scale_;
   SetMember* attributes_;
   uint8_t level_;
+  uint32_t label_;
 };
 static_assert(sizeof(VectorNode) == kVectorBlock);
 

@@ -1,0 +1,119 @@
+// The vectors of one field, as 32-bit floats. VectorSearch (vector_search.h) queries them.
+//
+// A new vector is loose: it has no links, and searches measure it directly. In a FLAT index it
+// stays so. In an HNSW index, Maintain() links it into the graph. A removed vector of the graph
+// loses its document at once, and guides searches until Maintain() unlinks it. Documents with
+// equal vectors share one node of the graph, because a crowd of copies would trap the walks.
+//
+// Thread-compatible; owns the nodes. A node's label is its document. Put() and Remove() cost about
+// a copy of the vectors. The longest step of Maintain() measures about 10 * M * M distances.
+#ifndef SLOTMESH_NODE_SEARCH_INDEXES_VECTOR_INDEX_H_
+#define SLOTMESH_NODE_SEARCH_INDEXES_VECTOR_INDEX_H_
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+#include <random>
+#include <utility>
+#include <vector>
+
+#include "absl/container/btree_set.h"
+#include "absl/container/inlined_vector.h"
+#include "absl/types/span.h"
+#include "node/search/indexes/budget.h"
+#include "node/search/indexes/doc_set.h"
+#include "node/search/parser/definition.h"
+#include "node/types/vector_graph.h"
+#include "node/types/vector_node.h"
+
+namespace slotmesh::node::search {
+
+class VectorIndex {
+ public:
+  explicit VectorIndex(const VectorOptions& options);
+  ~VectorIndex();
+  VectorIndex(const VectorIndex&) = delete;
+  VectorIndex& operator=(const VectorIndex&) = delete;
+
+  // `vectors` holds any number of whole, finite vectors. Removes `previous`, the document's former
+  // id. Its unchanged vectors keep their links. REQUIRES: `doc` is absent or equals `previous`.
+  void Put(DocId doc, absl::Span<const float> vectors, std::optional<DocId> previous);
+  // The document may be absent. Its id may be reused at once.
+  void Remove(DocId doc);
+
+  // Links new vectors and unlinks removed ones. Any call may come between two slices.
+  bool Maintain(Budget& budget);
+  // Frees the contents. After the first slice, the index may not be searched or changed.
+  bool Dismantle(Budget& budget);
+
+  // The number of vectors that Maintain() has yet to link.
+  size_t unlinked() const { return has_graph_ ? loose_.size() : 0; }
+  size_t MemoryUsage() const;
+  void CheckInvariants() const;
+
+ private:
+  friend class VectorSearch;
+
+  static constexpr DocId kRemoved = UINT32_MAX;
+  static constexpr size_t kPageDocs = 128;
+  using Nodes = absl::InlinedVector<VectorNode*, 1>;
+  using Sharers = absl::btree_multiset<std::pair<const VectorNode*, DocId>>;
+  // Pages let the table of documents grow without a long copy.
+  struct Page {
+    size_t used = 0;
+    std::array<Nodes, kPageDocs> docs;
+  };
+
+  // Pads the vector to whole blocks, and normalises it for the cosine. The view borrows `buffer`.
+  VectorView Encode(absl::Span<const float> vector, std::vector<float>* buffer) const;
+  absl::Span<VectorNode* const> NodesOf(DocId doc) const;
+  // Returns sharers_.end() if the node has only one document.
+  Sharers::const_iterator FirstSharer(const VectorNode* node) const;
+  const VectorShape& shape() const { return graph_.shape(); }
+  size_t vector_count() const {
+    return loose_.size() + graph_.size() + sharers_.size() - removed_.size();
+  }
+  // Estimates the time of so many distances, for a Budget.
+  int64_t NanosOf(size_t distances) const {
+    return static_cast<int64_t>(distances * (40 + shape().dimensions / 4));
+  }
+
+  void Attach(DocId doc, Nodes nodes);
+  Nodes Detach(DocId doc);
+  VectorNode* NewLoose(const VectorView& vector);
+  bool IsLoose(const VectorNode* node) const;
+  void EraseLoose(const VectorNode* node);
+  bool HasVector(const VectorNode& node, const VectorView& vector) const;
+  void Transfer(VectorNode* node, DocId from, DocId to);
+  void Discard(VectorNode* node, DocId doc);
+  bool ShareEqualNode(VectorNode* copy, absl::Span<const VectorGraph::Hit> nearest);
+  void Free(VectorNode* node);
+
+  int64_t StepInsertion();
+  int64_t StepGrowth();
+  int64_t UnlinkOne();
+
+  const bool has_graph_;
+  const size_t ef_construction_;
+  VectorGraph graph_;
+  std::deque<VectorNode*> loose_;             // A loose node's number is its position here.
+  std::deque<VectorNode*> removed_;           // These are still in the graph.
+  std::vector<std::unique_ptr<Page>> pages_;  // Null where no document has a vector.
+  Sharers sharers_;                           // The documents of a node other than its label.
+  size_t doc_count_ = 0;
+  size_t bytes_ = 0;  // Of nodes and pages.
+
+  // The graph must not change while either of these is under way.
+  std::optional<VectorGraph::Insertion> insertion_;
+  std::vector<VectorNode*> larger_table_;
+
+  std::vector<VectorNode*> released_;  // The graph's nodes, during Dismantle().
+  std::mt19937 levels_;                // The fixed seed makes graphs reproducible.
+};
+
+}  // namespace slotmesh::node::search
+
+#endif  // SLOTMESH_NODE_SEARCH_INDEXES_VECTOR_INDEX_H_
