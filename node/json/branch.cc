@@ -108,7 +108,8 @@ void Branch::AdoptChildren(std::string_view encoded) {
     if (is_object_) {
       SetMember(std::move(first), next());
     } else {
-      Insert(end_, {&first, 1});
+      MakeRoom(1);
+      StoreCell(end_++, std::move(first));
     }
   }
 }

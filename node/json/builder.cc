@@ -16,6 +16,7 @@ void Builder::Close() {
   Container closed = std::move(open_.back());
   open_.pop_back();
   if (closed.branch != nullptr) {
+    Spill(closed);
     closed.branch->ShrinkToFit();
     encoded_.Truncate(closed.begin);
     return Add(Value::OfBranch(std::move(closed.branch)));
@@ -62,13 +63,14 @@ void Builder::EndValue(bool is_branch) {
     return;
   }
   Container& parent = open_.back();
-  if (parent.branch == nullptr) {
-    ++parent.count;
-    if (!is_branch && encoded_.size() - parent.begin <= kPackedBytesMax) return;
-    parent.branch = std::make_unique<Branch>(parent.is_object);
-  }
-  parent.branch->AdoptChildren(encoded_.view().substr(parent.begin + kHeadBytes));
-  encoded_.Truncate(parent.begin + kHeadBytes);
+  ++parent.count;
+  if (is_branch || encoded_.size() - parent.begin > kPackedBytesMax) Spill(parent);
+}
+
+void Builder::Spill(Container& container) {
+  if (container.branch == nullptr) container.branch = std::make_unique<Branch>(container.is_object);
+  container.branch->AdoptChildren(encoded_.view().substr(container.begin + kHeadBytes));
+  encoded_.Truncate(container.begin + kHeadBytes);
 }
 
 }  // namespace slotmesh::node::json

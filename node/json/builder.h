@@ -40,11 +40,12 @@ class Builder {
     bool is_object = false;
     uint16_t count = 0;
     uint64_t name_filter = 0;        // A Bloom filter of the packed names.
-    std::unique_ptr<Branch> branch;  // If set, it takes each complete child.
+    std::unique_ptr<Branch> branch;  // If set, it takes the complete children in batches.
   };
 
   bool HasPackedName(const Container& object, std::string_view name);
   void EndValue(bool is_branch = false);
+  void Spill(Container& container);
 
   Scratch encoded_;
   absl::InlinedVector<Container, 8> open_;

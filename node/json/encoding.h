@@ -90,6 +90,13 @@ inline size_t EncodedSize(const char* encoded) {
   return PayloadOf<ContainerHead>(encoded).bytes;
 }
 
+// Spares the most frequent sizes, those of numbers and pointers, a call of memcpy.
+inline void CopyCell(const char* cell, size_t size, char* out) {
+  if (size == 1 + sizeof(uint32_t)) return Encode(TagOf(cell), PayloadOf<uint32_t>(cell), out);
+  if (size == 1 + sizeof(uint64_t)) return Encode(TagOf(cell), PayloadOf<uint64_t>(cell), out);
+  std::memcpy(out, cell, size);
+}
+
 constexpr bool NeedsEscape(char c) {
   return static_cast<uint8_t>(c) < ' ' || c == '"' || c == '\\';
 }

@@ -14,6 +14,7 @@ namespace {
 
 // Most doubles in documents have few digits. Keeping those saves memory, and both conversions.
 std::optional<Value> ParseShortDecimal(std::string_view text) {
+  if (text.size() >= sizeof("-0.0000123456789")) return std::nullopt;
   const bool negative = text[0] == '-';
   const char* at = text.data() + negative;
   const char* const end = text.data() + text.size();

@@ -51,8 +51,13 @@ Value Value::Adopt(const char* encoded) {
     target = new char[size];
     Encode(Tag::kBlock, target, value.cell_);
   }
-  std::memcpy(target, encoded, size);
+  CopyCell(encoded, size, target);
   return value;
+}
+
+void Value::FreeAllocation() {
+  if (TagOf(cell_) == Tag::kBlock) return delete[] PayloadOf<char*>(cell_);
+  delete PayloadOf<Branch*>(cell_);
 }
 
 size_t Value::bytes() const {

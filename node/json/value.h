@@ -50,7 +50,7 @@ class Value {
   size_t cell_size() const { return EncodedSize(cell_); }
   // Writes cell_size() bytes. The caller then owns what they point to.
   void ReleaseTo(char* cell) {
-    std::memcpy(cell, cell_, cell_size());
+    CopyCell(cell_, cell_size(), cell);
     Forget();
   }
 
@@ -71,9 +71,9 @@ class Value {
     other.Forget();
   }
   void Free() {
-    if (TagOf(cell_) == Tag::kBlock) delete[] PayloadOf<char*>(cell_);
-    if (TagOf(cell_) == Tag::kBranch) delete PayloadOf<Branch*>(cell_);
+    if (TagOf(cell_) == Tag::kBlock || TagOf(cell_) == Tag::kBranch) FreeAllocation();
   }
+  [[gnu::noinline]] void FreeAllocation();
 
   char cell_[kCellBytesMax] = {static_cast<char>(Tag::kNull)};
 };
