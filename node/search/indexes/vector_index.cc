@@ -172,6 +172,7 @@ void VectorIndex::Discard(VectorNode* node, DocId doc) {
   } else {
     node->set_label(kRemoved);
     removed_.push_back(node);
+    garbage_bytes_ += node->MemoryUsage(shape());
   }
 }
 
@@ -191,6 +192,7 @@ bool VectorIndex::ShareEqualNode(VectorNode* copy, absl::Span<const VectorGraph:
 }
 
 void VectorIndex::Free(VectorNode* node) {
+  if (node->label() == kRemoved) garbage_bytes_ -= node->MemoryUsage(shape());
   bytes_ -= node->MemoryUsage(shape());
   VectorNode::Free(node);
 }

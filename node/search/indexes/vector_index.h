@@ -52,6 +52,8 @@ class VectorIndex {
   // The number of vectors that Maintain() has yet to link.
   size_t unlinked() const { return has_graph_ ? loose_.size() : 0; }
   size_t MemoryUsage() const;
+  // The part of MemoryUsage() that Maintain() will free.
+  size_t GarbageBytes() const { return garbage_bytes_; }
   void CheckInvariants() const;
 
  private:
@@ -105,6 +107,7 @@ class VectorIndex {
   Sharers sharers_;                           // The documents of a node other than its label.
   size_t doc_count_ = 0;
   size_t bytes_ = 0;  // Of nodes and pages.
+  size_t garbage_bytes_ = 0;
 
   // The graph must not change while either of these is under way.
   std::optional<VectorGraph::Insertion> insertion_;

@@ -244,7 +244,9 @@ TEST_P(VectorSearchTest, ReturnsItsMemoryAfterRemovalsThatInterruptTheTablesGrow
   Maintain(1);
   for (DocId doc = 0; doc <= 2048; ++doc) Remove(doc);
   EXPECT_EQ(Recall(), 1);
+  EXPECT_GT(index_->GarbageBytes(), index_->MemoryUsage() / 2);
   Maintain();
+  EXPECT_EQ(index_->GarbageBytes(), 0);
   EXPECT_LT(index_->MemoryUsage(), sizeof(VectorIndex) + 1000);
 }
 
