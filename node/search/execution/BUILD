@@ -20,3 +20,33 @@ cc_folder(
         "@absl",
     ],
 )
+
+cc_testing(
+    name = "testing",
+    deps = [":execution"],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [
+        ":testing",
+        "//gossip/sim",
+    ],
+)
+
+fuzz_test(
+    name = "request_fuzz_test",
+    corpus = [
+        "corpus/queries.txt",
+        "corpus/steps.txt",
+    ],
+    runs = 3000,
+    deps = [":testing"],
+)
+
+fuzz_test(
+    name = "result_fuzz_test",
+    corpus = ["corpus/changes.txt"],
+    runs = 2000,
+    deps = [":testing"],
+)

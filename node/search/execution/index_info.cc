@@ -1,6 +1,7 @@
 #include "node/search/execution/index_info.h"
 
 #include <array>
+#include <cmath>
 #include <string>
 #include <vector>
 
@@ -122,7 +123,7 @@ void DescribeSizes(const SummedFigures& sum, InfoMap& map) {
   map.Count("total_inverted_index_blocks", 0);
   map.ZeroNumbers({"offset_vectors_sz_mb", "doc_table_size_mb", "sortable_values_size_mb",
                    "key_table_size_mb", "tag_overhead_sz_mb", "text_overhead_sz_mb"});
-  map["total_index_memory_sz_mb"].Double(sum.bytes / (1 << 20));
+  map["total_index_memory_sz_mb"].Double(std::round(100 * sum.bytes / (1 << 20)) / 100);
   map["geoshapes_sz_mb"].Double(0);
   map["records_per_doc_avg"].Double(sum.documents == 0 ? 0
                                                        : static_cast<double>(sum.records) /

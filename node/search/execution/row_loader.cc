@@ -53,9 +53,8 @@ bool RowLoader::Load(const Entry* entry, UnixMillis now, Row row, Budget& budget
   for (const Target& target : targets_) {
     if (!workspace_.error.ok()) break;
     const Column& column = request_.columns[target.id];
-    row[target.id] =
-        Converted(on_json ? FromJson(*entry, target.path, budget) : FromHash(*entry, now, column),
-                  column.source);
+    row[target.id] = Converted(
+        on_json ? FromJson(*entry, target, budget) : FromHash(*entry, now, column), column.source);
   }
   return true;
 }
@@ -78,14 +77,17 @@ Cell RowLoader::FromHash(const Entry& entry, UnixMillis now, const Column& colum
   return hash.Find(column.identifier, {now}, scratch, &pair) ? Cell::Text(pair.value) : Cell();
 }
 
-Cell RowLoader::FromJson(const Entry& entry, const json::Path* path, Budget& budget) {
+Cell RowLoader::FromJson(const Entry& entry, const Target& target, Budget& budget) {
   constexpr int64_t kStepNanos = 5;
-  if (path == nullptr) return {};
+  if (target.path == nullptr) return {};
+  const bool keeps_numbers = request_.columns[target.id].source == Column::Source::kValue;
   const int64_t before = path_steps_;
   Cell cell;
-  workspace_.error.Update(json::Select(RootOf(entry).view(), path->query(), &path_steps_,
+  workspace_.error.Update(json::Select(RootOf(entry).view(), target.path->query(), &path_steps_,
                                        [&](json::View value, json::Location) {
-                                         cell = TextOfJson(value, workspace_.of_row);
+                                         cell = keeps_numbers && value.is_number()
+                                                    ? Cell::Number(value.number())
+                                                    : TextOfJson(value, workspace_.of_row);
                                          return false;
                                        }));
   budget.Spend(kStepNanos * (before - path_steps_ + std::ssize(cell.text)));

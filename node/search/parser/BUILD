@@ -19,3 +19,15 @@ cc_folder(
         "@absl",
     ],
 )
+
+cc_tests(
+    name = "unit_tests",
+    deps = [":parser"],
+)
+
+fuzz_test(
+    name = "definition_fuzz_test",
+    corpus = ["corpus/definitions.txt"],
+    runs = 5000,
+    deps = [":parser"],
+)

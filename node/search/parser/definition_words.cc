@@ -104,11 +104,19 @@ bool ReadFieldOption(WordReader& in, Field& field) {
   return true;
 }
 
+// True before "identifier AS name type". FT.ALTER can add a field that is called like an option of
+// the one before it, such as "weight", and the stored form must tell the two apart.
+bool SeesNamedField(Args words) {
+  return words.size() >= 4 && EqualsIgnoreCase(words[1], "AS") &&
+         !EqualsIgnoreCase(words[2], "AS") && FindKeyword(words[3], kFieldTypeNames);
+}
+
 Field ReadField(WordReader& in, bool on_json) {
   FirstError& error = in.error();
   Field field;
   field.identifier = CheckedName(in.Word(), error);
   field.name = in.Take("AS") ? CheckedName(in.Word(), error) : field.identifier;
+  if (EqualsIgnoreCase(field.name, "AS")) error.Fail("A field cannot have the name AS");
   if (on_json) CheckJsonPath(field.identifier, error);
   in.RefuseAny({"GEOSHAPE"});
   if (!in.more()) error.Fail("Field `", field.name, "` does not have a type");
@@ -121,7 +129,7 @@ Field ReadField(WordReader& in, bool on_json) {
     error.Fail("Invalid field type for field `", field.name, "`");
   }
   if (on_json && field.type == FieldType::kTag) field.separator = '\0';
-  while (in.more() && ReadFieldOption(in, field)) {
+  while (in.more() && !SeesNamedField(in.rest()) && ReadFieldOption(in, field)) {
   }
   if (field.sortable && (on_json || field.case_sensitive || field.type == FieldType::kNumeric)) {
     field.unnormalized = true;
@@ -230,13 +238,6 @@ absl::StatusOr<Definition> AlterDefinition(Definition definition, Args words) {
   in.RefuseAny({"SKIPINITIALSCAN"});
   if (!in.Take("SCHEMA")) error.Fail("ALTER must be followed by SCHEMA");
   if (!in.Take("ADD")) error.Fail("Unknown action passed to ALTER SCHEMA");
-  // In the stored form, such a name would read as an option of the field before it.
-  Field last = definition.fields.back();
-  FirstError ignored;
-  if (WordReader name(words.subspan(std::min<size_t>(3, words.size())), ignored);
-      ReadFieldOption(name, last)) {
-    error.Fail("Field `", words[3], "` has the name of an option");
-  }
   return WithFields(std::move(definition), in);
 }
 

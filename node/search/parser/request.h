@@ -33,6 +33,7 @@ struct Column {
     kIndexedNumber,  // `index` is a FieldId.
     // The document has these.
     kText,
+    kValue,  // Like kText, but a JSON number is a number.
     kFoldedText,
     kNumber,
     kAllFields,  // A list of names and values.

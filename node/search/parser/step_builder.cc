@@ -33,17 +33,18 @@ ColumnId StepBuilder::AddColumn(Column column) {
   return request_.columns.size() - 1;
 }
 
-ColumnId StepBuilder::AddText(std::string_view name) {
+ColumnId StepBuilder::AddStored(std::string_view name, Column::Source source) {
   if (!error_.CheckLimit(name.size(), kNameBytesMax, "bytes in a name")) return kKeyColumn;
   const std::optional<FieldId> id = FindField(definition_, name);
   if (!id && name == "__key") return AddColumn({Column::Source::kKey});
-  return AddColumn({.source = Column::Source::kText,
+  return AddColumn({.source = source,
                     .identifier = id ? definition_.fields[*id].identifier : std::string(name)});
 }
 
 ColumnId StepBuilder::AddValue(std::string_view name) {
   const std::optional<FieldId> id = FindField(definition_, name);
-  if (!id || definition_.fields[*id].type != FieldType::kNumeric) return AddText(name);
+  if (!id || definition_.fields[*id].type != FieldType::kNumeric)
+    return AddStored(name, Column::Source::kValue);
   const Field& field = definition_.fields[*id];
   if (!field.no_index) return AddColumn({Column::Source::kIndexedNumber, *id});
   return AddColumn({.source = Column::Source::kNumber, .identifier = field.identifier});

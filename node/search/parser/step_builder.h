@@ -22,8 +22,8 @@ class StepBuilder {
 
   ColumnId AddColumn(Column column = {});
   // The stored text of a field of the schema, a hash's field or a JSONPath.
-  ColumnId AddText(std::string_view name);
-  // Like AddText(), but a NUMERIC field gives a number.
+  ColumnId AddText(std::string_view name) { return AddStored(name, Column::Source::kText); }
+  // Like AddText(), but a NUMERIC field or a JSON number gives a number.
   ColumnId AddValue(std::string_view name);
   // The value that a field of the schema sorts by. SORTABLE without UNF folds its case.
   ColumnId AddSortable(std::string_view name);
@@ -49,6 +49,7 @@ class StepBuilder {
   void Finish();
 
  private:
+  ColumnId AddStored(std::string_view name, Column::Source source);
   void AddStep(Step step);
   SortStep& OpenSort();
   void FuseWithNearest();

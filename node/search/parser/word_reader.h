@@ -22,6 +22,7 @@ class WordReader {
       : words_(words), error_(error), keyword_(keyword) {}
 
   FirstError& error() { return error_; }
+  Args rest() const { return words_; }
   // False at the end, and after an error.
   bool more() const { return !words_.empty() && error_.ok(); }
 
