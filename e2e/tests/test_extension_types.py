@@ -96,7 +96,8 @@ class ExtensionTypesTest(BackupTest):
             self.assertEqual(digests(copy), digests(node))
 
     def test_values_survive_both_kinds_of_move_under_writes_and_a_failover(self):
-        nodes = self.form(6, replicas=1, options={**QUICK, "write-safety": "synced"})
+        options = {**QUICK, "write-safety": "synced", "repl-diskless-sync-delay": 0}
+        nodes = self.form(6, replicas=1, options=options)
         source = self.cluster.node_of(self.cluster.owners()[SLOT])
         target = next(node for node in nodes[:3] if node is not source)
         model = self.standalone()
@@ -156,7 +157,7 @@ class ExtensionTypesTest(BackupTest):
         client.call("DEL", BIG_KEYS[0])
         self.assertEqual(client.call("BF.RESERVE", "second", 0.01, 20_000_000), "OK")
 
-    def test_a_write_in_a_script_notifies_those_who_track_or_watch_the_key(self):
+    def test_writes_reach_those_who_track_watch_or_subscribe(self):
         node = self.standalone()
         client = self.filled(node)
         watcher = self.enterContext(node.connect(protocol=3))
@@ -166,6 +167,10 @@ class ExtensionTypesTest(BackupTest):
             client.call("EVAL", "return redis.call(unpack(ARGV))", 1, key, *request(line, key, 500))
             self.assertEqual(watcher.read(), [b"invalidate", [key.encode()]])
             self.assertEqual(watcher.pipeline([("MULTI",), ("EXEC",)]), ["OK", None])
+        client.call("CONFIG", "SET", "notify-keyspace-events", "Ed")
+        watcher.call("SUBSCRIBE", "__keyevent@0__:json.set")
+        client.call("JSON.SET", "new", "$", 1)
+        self.assertEqual(watcher.read(), [b"message", b"__keyevent@0__:json.set", b"new"])
 
     def test_eviction_makes_room_for_a_filter_that_can_fit(self):
         node = self.standalone({"maxmemory": "40mb"})

@@ -20,6 +20,7 @@
 #include "node/commands/testing/test_engine.h"
 #include "node/keyspace/entry_codec.h"
 #include "node/stats/memory.h"
+#include "node/stats/process.h"
 #include "node/types/extension_type.h"
 #include "node/types/load_value.h"
 #include "slots/base/strings.h"
@@ -260,29 +261,44 @@ class RoleBesideOldMember : public StandaloneRole {
   }
 };
 
-TEST(ExtensionFamiliesTest, AnOldMemberStopsOnlyTheWritesOfClients) {
-  TestEngine engine(WithAllFamilies());
-  Client client(1, nullptr);
-  const auto ask = [&](const std::vector<std::string_view>& words,
-                       RequestOrigin origin = RequestOrigin::kClient) {
-    client.output.Clear();
-    engine.dispatcher().Execute(client, words, origin);
-    return client.output.ToString();
-  };
-  ask({"MULTI"});
-  ask({"BF.ADD", "k", "a"});
+class ExtensionWritesTest : public testing::Test {
+ protected:
+  std::string Ask(const std::vector<std::string_view>& words,
+                  RequestOrigin origin = RequestOrigin::kClient) {
+    client_.output.Clear();
+    engine_.dispatcher().Execute(client_, words, origin);
+    return client_.output.ToString();
+  }
+
+  TestEngine engine_{WithAllFamilies()};
+  Client client_{1, nullptr};
+};
+
+TEST_F(ExtensionWritesTest, AFullMachineStopsOnlyTheLargeAllocationsOfClients) {
+  engine_.gauge().bytes = &TotalSystemMemory;
+  const std::vector<std::string_view> large = {"BF.RESERVE", "large", "0.01", "1000000"};
+  EXPECT_TRUE(Ask(large).ends_with("the machine's memory\r\n"));
+  EXPECT_EQ(Ask({"BF.RESERVE", "small", "0.01", "1000"}), "+OK\r\n");
+  EXPECT_EQ(Ask({"EXISTS", "large"}), ":0\r\n");
+  Ask(large, RequestOrigin::kReplication);
+  EXPECT_EQ(Ask({"EXISTS", "large"}), ":1\r\n");
+}
+
+TEST_F(ExtensionWritesTest, AnOldMemberStopsOnlyTheWritesOfClients) {
+  Ask({"MULTI"});
+  Ask({"BF.ADD", "k", "a"});
   RoleBesideOldMember role;
-  engine.engine().role = &role;
-  EXPECT_TRUE(ask({"EXEC"}).ends_with("old member\r\n"));
-  EXPECT_EQ(ask({"BF.ADD", "k", "a"}), "-ERR old member\r\n");
-  ask({"BF.ADD", "k", "a"}, RequestOrigin::kReplication);
-  ASSERT_EQ(ask({"BF.EXISTS", "k", "a"}), ":1\r\n");
-  Keyspace& keyspace = engine.engine().keyspace;
+  engine_.engine().role = &role;
+  EXPECT_TRUE(Ask({"EXEC"}).ends_with("old member\r\n"));
+  EXPECT_EQ(Ask({"BF.ADD", "k", "a"}), "-ERR old member\r\n");
+  Ask({"BF.ADD", "k", "a"}, RequestOrigin::kReplication);
+  ASSERT_EQ(Ask({"BF.EXISTS", "k", "a"}), ":1\r\n");
+  Keyspace& keyspace = engine_.engine().keyspace;
   const std::string payload =
       DumpEntry(*keyspace.database(0).FindRaw(keyspace.Hash("k")), /*compress=*/false);
-  EXPECT_EQ(ask({"RESTORE", "copy", "0", payload}), "-ERR old member\r\n");
-  ask({"RESTORE", "copy", "0", payload}, RequestOrigin::kReplication);
-  EXPECT_EQ(ask({"DEL", "k", "copy"}), ":2\r\n");
+  EXPECT_EQ(Ask({"RESTORE", "copy", "0", payload}), "-ERR old member\r\n");
+  Ask({"RESTORE", "copy", "0", payload}, RequestOrigin::kReplication);
+  EXPECT_EQ(Ask({"DEL", "k", "copy"}), ":2\r\n");
 }
 
 }  // namespace
