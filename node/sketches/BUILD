@@ -1,7 +1,6 @@
 # Bloom and cuckoo filters, Count-Min, Top-K and t-digests, with their stored formats.
 load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
 load("//bazel:fuzz.bzl", "fuzz_test")
-load("//bazel:optimisation.bzl", "COLD")
 
 cc_folder(
     name = "sketches",
@@ -12,4 +11,32 @@ cc_folder(
         "//slots",
         "@absl",
     ],
+)
+
+cc_testing(
+    name = "testing",
+    deps = [":sketches"],
+)
+
+cc_tests(
+    name = "unit_tests",
+    exclude = ["sketch_memory_test.cc"],
+    deps = [":testing"],
+)
+
+# The sanitizers bring an allocator of their own.
+cc_tests(
+    name = "jemalloc_tests",
+    srcs = ["sketch_memory_test.cc"],
+    tags = ["no-sanitizer"],
+    deps = [
+        ":testing",
+        "@jemalloc",
+    ],
+)
+
+fuzz_test(
+    name = "sketch_fuzz_test",
+    corpus = glob(["corpus/*.bin"]),
+    deps = [":testing"],
 )

@@ -42,6 +42,11 @@ uint32_t StoredOptions(const BloomFilter& filter) {
   return kUnroundedSizes | kWideHashes | (filter.scales() ? 0 : kNonScaling);
 }
 
+// Redis stores its default for a non-scaling filter, and never uses it.
+uint32_t StoredExpansion(const BloomFilter& filter) {
+  return filter.scales() ? static_cast<uint32_t>(filter.scaling().expansion) : 2;
+}
+
 // Returns null for invalid numbers.
 std::unique_ptr<BloomFilter> BloomWithoutLayers(uint64_t layers, uint64_t options,
                                                 uint64_t expansion) {
@@ -63,7 +68,7 @@ bool WriteBloomRecord(const Object& sketch, uint64_t index, RecordWriter& out) {
     out.Unsigned(filter.Items());
     out.Unsigned(filter.layers().size());
     out.Unsigned(StoredOptions(filter));
-    out.Unsigned(filter.scaling().expansion);
+    out.Unsigned(StoredExpansion(filter));
   }
   const BloomLayer& layer = filter.layers()[index / 2];
   if (index % 2 == 0) {
@@ -116,9 +121,9 @@ SketchFormat RedisBloomFormat() {
 }
 
 std::string ChunkHeaderOf(const BloomFilter& filter) {
-  std::string header(PackedBytes(
-      BloomChunkHeader{filter.Items(), static_cast<uint32_t>(filter.layers().size()),
-                       StoredOptions(filter), static_cast<uint32_t>(filter.scaling().expansion)}));
+  std::string header(
+      PackedBytes(BloomChunkHeader{filter.Items(), static_cast<uint32_t>(filter.layers().size()),
+                                   StoredOptions(filter), StoredExpansion(filter)}));
   for (const auto& [block, bits, info] : filter.layers()) {
     header += PackedBytes(BloomChunkLayer{block.size(), bits.divisor(), info.items, info.error,
                                           info.bits_per_item, static_cast<uint32_t>(info.hashes),

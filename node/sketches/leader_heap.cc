@@ -34,9 +34,6 @@ void LeaderHeap::Swap(size_t a, size_t b) {
 
 void LeaderHeap::SetCount(size_t place, uint32_t count) {
   leaders_[place].count = count;
-  for (; place > 0 && leaders_[(place - 1) / 2].count > count; place = (place - 1) / 2) {
-    Swap(place, (place - 1) / 2);
-  }
   const size_t start = place;
   for (size_t child = 2 * place + 1; child < size(); child = 2 * place + 1) {
     if (child + 1 < size() && leaders_[child + 1].count < leaders_[child].count) ++child;

@@ -1,7 +1,7 @@
 // The items that lead in a Top-K sketch: a min-heap by count, with a fixed number of places.
 //
-// A search is linear, but compares many fingerprints at a time. A heap that Redis stored may be
-// slightly out of order, which costs only accuracy. Thread-compatible.
+// A search is linear, but compares many fingerprints at a time. As in Redis, a leader whose count
+// falls keeps its place, so the heap may be slightly out of order. Thread-compatible.
 #ifndef SLOTMESH_NODE_SKETCHES_LEADER_HEAP_H_
 #define SLOTMESH_NODE_SKETCHES_LEADER_HEAP_H_
 

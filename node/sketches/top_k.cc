@@ -103,7 +103,7 @@ uint32_t TopK::Count(std::string_view item) const {
   grid_.VisitCells(item, [&](Bucket bucket) {
     count = std::max(count, bucket.fingerprint == fingerprint ? bucket.count : 0);
   });
-  return count;
+  return count > 0 && count < leaders_[0].count && leaders_.Find(item, fingerprint) ? 0 : count;
 }
 
 bool TopK::IsLeader(std::string_view item) const {

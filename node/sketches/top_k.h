@@ -52,6 +52,7 @@ class TopK : public Sketch<SketchKind::kTopK> {
   uint64_t WorkOf(uint32_t increment) const {
     return grid_.shape().depth * std::min(increment, decaying_count_max_);
   }
+  // As in Redis, it is 0 for a leader whose buckets have decayed below the lowest leader's count.
   uint32_t Count(std::string_view item) const;
   bool IsLeader(std::string_view item) const;
 

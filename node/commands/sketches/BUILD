@@ -1,5 +1,5 @@
 # The commands of the sketches.
-load("//bazel:folder.bzl", "cc_folder", "cc_tests")
+load("//bazel:folder.bzl", "cc_folder")
 load("//node/commands/testing:scripts.bzl", "script_test")
 
 cc_folder(
@@ -11,5 +11,16 @@ cc_folder(
         "//node/sketches",
         "//slots",
         "@absl",
+    ],
+)
+
+script_test(
+    name = "sketches_script_test",
+    srcs = ["sketches_script_test.cc"],
+    scripts = glob(["scripts/*.script"]),
+    deps = [
+        ":sketches",
+        "//node/commands/generic",
+        "//node/commands/strings",
     ],
 )

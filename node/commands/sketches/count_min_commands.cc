@@ -1,4 +1,5 @@
 // The commands of Count-Min sketches.
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -23,9 +24,10 @@ bool ParseCmsMerge(CommandContext& ctx, Args args, ParsedWords<CountMin::Term>* 
   uint64_t count = 0;
   if (!ParseCount(ctx, args[2], 1, INT64_MAX, kCount, &count)) return false;
   const Args rest = args.subspan(kFirstCmsSource);
-  const bool weighted = rest.size() > count && EqualsIgnoreCase(rest[count], "WEIGHTS");
+  const auto is_keyword = [](std::string_view word) { return EqualsIgnoreCase(word, "WEIGHTS"); };
+  const bool weighted = rest.size() != count && std::any_of(rest.begin(), rest.end(), is_keyword);
   if (!weighted && rest.size() != count) return Refuse(ctx, "-CMS: wrong number of keys");
-  if (weighted && rest.size() != 2 * count + 1)
+  if (weighted && (rest.size() != 2 * count + 1 || !is_keyword(rest[count])))
     return Refuse(ctx, "-CMS: wrong number of keys/weights");
   for (size_t i = 0; i < count; ++i) {
     const std::optional<int64_t> weight = weighted ? ParseInt64(rest[count + 1 + i]) : 1;

@@ -64,6 +64,7 @@ bool ParseCuckooCapacity(CommandContext& ctx, std::string_view word, std::string
 // Like Redis, it ignores unknown options.
 bool ParseCfReserve(CommandContext& ctx, Args args, CuckooRequest* request) {
   if (args.size() % 2 == 0) return Refuse(ctx, ArityError(ctx));
+  if (!IntegerOrReply(ctx, args[2], kBadFilterCapacity)) return false;
   for (size_t at = 3; at < args.size(); at += 2) {
     for (const auto& [name, field, least, most, texts] : kCuckooOptions) {
       if (!EqualsIgnoreCase(args[at], name)) continue;
