@@ -74,7 +74,8 @@ void CmsIncrBy(CommandContext& ctx, Args args) {
   ctx.reply().Array(increments.size());
   for (const auto& [item, increment] : increments) {
     const uint32_t count = sketch->Add(item, increment);
-    if (count == CountMin::kSaturated) {
+    // The increment has been applied, so a copy must not take the request for a failed one.
+    if (count == CountMin::kSaturated && RunsClientRequest(ctx.engine())) {
       ctx.reply().Error("-CMS: INCRBY overflow");
     } else {
       ctx.reply().Integer(count);
