@@ -54,7 +54,7 @@ std::optional<uint64_t> DecodeBacklength(const uint8_t* begin, const uint8_t* en
 }
 
 template <typename T>
-T LoadLittleEndian(const uint8_t* from) {
+T ReadLittleEndian(const uint8_t* from) {
   T value;
   std::memcpy(&value, from, sizeof(value));
   return value;
@@ -130,7 +130,7 @@ inline size_t BodySize(const uint8_t* at) {
   if (head < 0xf0) return 2 + ((head & 0x0f) << 8 | at[1]);
   switch (head) {
     case kString32:
-      return size_t{5} + LoadLittleEndian<uint32_t>(at + 1);
+      return size_t{5} + ReadLittleEndian<uint32_t>(at + 1);
     case kInt16:
       return 3;
     case kInt24:
@@ -225,7 +225,7 @@ bool ListpackView::Valid(std::string_view raw, bool deep) {
   if (raw.size() < kListpackEmptySize || raw.size() >= kListpackBytesMax) return false;
   const auto* const begin = reinterpret_cast<const uint8_t*>(raw.data());
   const uint8_t* const end = begin + raw.size() - 1;
-  if (LoadLittleEndian<uint32_t>(begin) != raw.size() || *end != kEnd) return false;
+  if (ReadLittleEndian<uint32_t>(begin) != raw.size() || *end != kEnd) return false;
   if (!deep) return true;
   uint32_t elements = 0;
   for (const uint8_t* at = begin + kListpackHeaderSize; at != end; ++elements) {
@@ -233,7 +233,7 @@ bool ListpackView::Valid(std::string_view raw, bool deep) {
     if (size == 0) return false;
     at += size;
   }
-  const uint32_t told = LoadLittleEndian<uint16_t>(begin + 4);
+  const uint32_t told = ReadLittleEndian<uint16_t>(begin + 4);
   return told == kListpackCountUnknown || told == elements;
 }
 
@@ -271,17 +271,17 @@ ListpackValue ListpackView::Get(ListpackPos at) {
   if (head < 0xf0) return string(2, (head & 0x0f) << 8 | at[1]);
   switch (head) {
     case kString32:
-      return string(5, LoadLittleEndian<uint32_t>(at + 1));
+      return string(5, ReadLittleEndian<uint32_t>(at + 1));
     case kInt16:
-      return integer(LoadLittleEndian<int16_t>(at + 1));
+      return integer(ReadLittleEndian<int16_t>(at + 1));
     case kInt24: {
       const uint32_t low = at[1] | at[2] << 8 | at[3] << 16;
       return integer(static_cast<int32_t>(low << 8) >> 8);
     }
     case kInt32:
-      return integer(LoadLittleEndian<int32_t>(at + 1));
+      return integer(ReadLittleEndian<int32_t>(at + 1));
     default:
-      return integer(LoadLittleEndian<int64_t>(at + 1));
+      return integer(ReadLittleEndian<int64_t>(at + 1));
   }
 }
 
