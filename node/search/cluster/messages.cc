@@ -63,6 +63,7 @@ void Fields(Archive& /*a*/, CancelFrame& /*frame*/) {}
 template <typename Archive>
 void Fields(Archive& a, PartFrame& frame) {
   Blob(a, frame.bytes);
+  a(frame.ends_window);
 }
 
 template <typename Archive>

@@ -90,6 +90,7 @@ struct ProbeFrame {};
 struct CancelFrame {};
 struct PartFrame {
   std::string bytes;
+  bool ends_window = false;  // The shard sends nothing more until it gets a probe.
 };
 struct AnswerFrame {
   Answer answer;

@@ -67,8 +67,7 @@ void ShardPass::OnAdmitted() {
   answer_.served = in_.holdings.Servable(in_.assignment);
   if (in_.is_only_pass && answer_.served != in_.assignment.slots) answer_.served.Clear();
   answer_.moment = in_.holdings.Now();
-  scope_ = {.slots = in_.index.IsWithin(answer_.served) ? nullptr : &answer_.served,
-            .excluded_keys = in_.assignment.excluded_keys};
+  scope_ = {.slots = &answer_.served, .excluded_keys = in_.assignment.excluded_keys};
   if (std::exchange(phase_, Phase::kListing) == Phase::kWaiting) in_.task->Wake();
 }
 
@@ -114,7 +113,9 @@ bool ShardPass::Read(Budget& budget) {
     answer_.parts.push_back(EncodeStatistics(job_->statistics()));
     return BeginSecuring();
   }
-  const auto find = [&](std::string_view key) { return Find(HashKey(in_.engine.keyspace, key)); };
+  const auto find = [&](std::string_view key) {
+    return Find(HashKey(in_.engine.keyspace, key), budget);
+  };
   const bool done = job_->Run(find, in_.engine.now_ms, budget);
   if (HasLostKeys()) return End(CallOutcome::kInterrupted, kKeysMoved);
   if (!done) return false;
@@ -167,12 +168,31 @@ bool ShardPass::AwaitReplicas() {
   return true;
 }
 
-const Entry* ShardPass::Find(const HashedKey& key) {
+const Entry* ShardPass::Find(const HashedKey& key, Budget& budget) {
   const Follower& follower = in_.index.follower();
   const Entry* entry =
       std::as_const(in_.engine.keyspace).database(follower.database()).FindRaw(key);
   if (entry == nullptr) slots_of_missing_.push_back(follower.SlotOf(key));
-  return entry == nullptr || entry->IsExpired(in_.engine.now_ms) ? nullptr : entry;
+  if (entry == nullptr || entry->IsExpired(in_.engine.now_ms)) return nullptr;
+  return StillMatches(*entry, budget) ? entry : nullptr;
+}
+
+// A document that has changed since the freeze is tested again, in an index of its own.
+bool ShardPass::StillMatches(const Entry& entry, Budget& budget) const {
+  constexpr int64_t kRecheckNanos = 20'000;
+  const Follower& follower = in_.index.follower();
+  const Query& query = in_.request.query;
+  const UnixMillis now = in_.engine.now_ms;
+  if (query.filter.type == Clause::Type::kAll || follower.IsCurrent()) return true;
+  budget.Spend(kRecheckNanos / 4);
+  if (follower.index().Describes(entry, now)) return true;
+  budget.Spend(kRecheckNanos);
+  Index alone(follower.definition());
+  alone.Update(entry.key(), /*slot=*/0, &entry, now, budget);
+  const Scope everywhere;
+  Matcher matcher(alone, query, everywhere);
+  while (!matcher.Match(budget)) continue;
+  return matcher.count() > 0;
 }
 
 bool ShardPass::HasLostKeys() {

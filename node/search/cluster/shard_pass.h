@@ -60,7 +60,8 @@ class ShardPass final : private IndexReader {
   bool DeleteKeys(Budget& budget);
   bool AwaitReplicas();
 
-  const Entry* Find(const HashedKey& key);
+  const Entry* Find(const HashedKey& key, Budget& budget);
+  bool StillMatches(const Entry& entry, Budget& budget) const;
   bool HasLostKeys();
   void Release();
   bool BeginSecuring();

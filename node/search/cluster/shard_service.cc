@@ -23,6 +23,10 @@ class ShardService::Call final : private ScheduledTask {
     Wake();
   }
 
+  void OpenWindow() {
+    if (std::exchange(window_bytes_, 0) >= kWindowBytes) Wake();
+  }
+
  private:
   void Step(Budget& budget) override {
     if (!answer_ && !pass_) answer_ = Begin();
@@ -30,7 +34,7 @@ class ShardService::Call final : private ScheduledTask {
     if (!answer_ && now_ns() < deadline_ns_) return WakeAt(deadline_ns_);
     if (!answer_) answer_ = Answer{CallOutcome::kRefused, std::string(pass_->DescribeObstacle())};
     pass_.reset();
-    if (!SendAnswer(budget)) return Wake();
+    if (!SendAnswer(budget) && now_ns() < deadline_ns_) return WakeAt(deadline_ns_);
     service_.calls_.erase(Key(key_));
   }
 
@@ -63,10 +67,15 @@ class ShardService::Call final : private ScheduledTask {
       return service_.send_(key_.first, {key_.second, std::move(body)});
     };
     while (sent_parts_ < answer_->parts.size()) {
+      if (window_bytes_ >= kWindowBytes) return false;
       std::string& part = answer_->parts[sent_parts_++];
       budget.Spend(static_cast<int64_t>(part.size()));
-      if (!send(PartFrame{std::move(part)})) return true;
-      if (budget.ended()) return false;
+      window_bytes_ += part.size();
+      if (!send(PartFrame{std::move(part), window_bytes_ >= kWindowBytes})) return true;
+      if (budget.ended()) {
+        Wake();
+        return false;
+      }
     }
     answer_->parts.clear();
     send(AnswerFrame{*std::move(answer_), sent_parts_});
@@ -82,6 +91,7 @@ class ShardService::Call final : private ScheduledTask {
   std::optional<ShardPass> pass_;
   std::optional<Answer> answer_;
   size_t sent_parts_ = 0;
+  size_t window_bytes_ = 0;
 };
 
 ShardService::ShardService(const Site& site, Sender send) : site_(site), send_(std::move(send)) {}
@@ -95,7 +105,9 @@ void ShardService::OnCall(const slots::NodeId& from, CallId id, CallFrame frame)
 }
 
 void ShardService::OnProbe(const slots::NodeId& from, CallId id) {
-  if (!calls_.contains({from, id})) Refuse({from, id}, "a message was lost");
+  const auto found = calls_.find({from, id});
+  if (found == calls_.end()) return Refuse({from, id}, "a message was lost");
+  found->second->OpenWindow();
 }
 
 void ShardService::OnCancel(const slots::NodeId& from, CallId id) { calls_.erase({from, id}); }

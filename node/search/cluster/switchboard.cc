@@ -36,8 +36,13 @@ void Switchboard::Deliver(const slots::NodeId& from, Frame frame) {
   const auto found = rounds_.find(frame.id.round);
   if (found == rounds_.end()) return;
   Round& round = *found->second;
-  if (auto* part = std::get_if<PartFrame>(&body))
+  if (auto* part = std::get_if<PartFrame>(&body)) {
+    if (part->ends_window) {
+      Send(from, {frame.id, ProbeFrame()});
+      round.task_.Wake();  // The results may have become too large.
+    }
     return round.coverage_.OnPart(frame.id.call, std::move(part->bytes));
+  }
   round.coverage_.OnAnswer(round.task_.now_ns(), frame.id.call,
                            std::get<AnswerFrame>(std::move(body)));
   round.task_.Wake();

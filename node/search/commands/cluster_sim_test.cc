@@ -301,6 +301,23 @@ TEST(SearchSimulation, AnErrorNamesTheNodeThatCannotServe) {
             "-ERR The node node:0 runs an older version without search");
 }
 
+TEST(SearchSimulation, ALargeAnswerWaitsForASlowCoordinator) {
+  constexpr size_t kWindow = ShardService::kWindowBytes;
+  SearchWorld world(1);
+  SimMember& asked = world.Primary(1);
+  SimMember& other = world.Primary(0);
+  for (int key = 0; key < 20; ++key)
+    other.node.Call(StrCat("HSET ", KeyOf(0, key), " big ", std::string(kWindow / 4, 'x')));
+  asked.node.Send(*asked.client, "FT.SEARCH i * LIMIT 0 1000");
+  for (const std::string& frame : std::exchange(asked.sent[other.self()], {}))
+    other.node.family.board->OnFrame(asked.self(), frame);
+  other.node.Settle();
+  size_t in_flight = 0;
+  for (const std::string& frame : other.sent[asked.self()]) in_flight += frame.size();
+  EXPECT_EQ(in_flight / kWindow, 1);
+  EXPECT_GT(world.Await(asked).size(), 5 * kWindow);
+}
+
 TEST(SearchSimulation, AQueryWaitsForEqualDefinitionsAndForSyncedReplicas) {
   SearchWorld world(1);
   SimMember& asked = world.Primary(1);

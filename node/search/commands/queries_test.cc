@@ -150,6 +150,15 @@ TEST_F(QueriesTest, ARequestThatCannotWaitRestartsTheReaders) {
   EXPECT_TRUE(node_.Await(*client_).starts_with(":1001 "));
 }
 
+TEST_F(QueriesTest, ADocumentThatChangesDuringAQueryIsShownIfItStillMatches) {
+  node_.Send(*client_, "FT.SEARCH i @n:{1} LIMIT 0 1000");
+  node_.Call("HSET d998 n 1,2");
+  node_.Call("HSET d999 n 2");
+  const std::string reply = node_.Await(*client_);
+  EXPECT_NE(reply.find("d998 n 1,2"), reply.npos);
+  EXPECT_EQ(reply.find("d999"), reply.npos);
+}
+
 TEST_F(QueriesTest, AQueryFollowsNewFieldsButNotNewPrefixes) {
   node_.Send(*client_, kLoadAll);
   node_.Define("PREFIX 1 d SCHEMA n TAG m TAG");

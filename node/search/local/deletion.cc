@@ -19,8 +19,8 @@ bool DeleteDocument(Engine& engine, int database, const Definition& definition,
     return false;
   Database& keys = engine.keyspace.database(database);
   const Entry* entry = keys.FindRaw(key);
-  const ValueKind kind = definition.on_json ? ValueKind::kExtension : ValueKind::kHash;
-  if (entry == nullptr || entry->kind() != kind) return true;
+  if (entry == nullptr || entry->type_name() != (definition.on_json ? "ReJSON-RL" : "hash"))
+    return true;
   const JournalScope unit(engine.journal);
   if (!keys.Delete(key, engine.now_ms, /*lazy=*/true)) return true;
   ++engine.stats.keyspace_changes;

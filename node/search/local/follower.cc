@@ -54,21 +54,11 @@ bool Follower::IsCurrent() const {
   return !scanning_ && touched_.empty() && !index_->NextExpired(engine_.now_ms);
 }
 
-bool Follower::IsWithin(const slots::SlotSet& slots) {
-  if (slots.ContainsAll(occupied_)) return true;
-  const slots::SlotSet outside = occupied_ - slots;
-  for (auto slot = outside.First(); slot; slot = outside.NextFrom(*slot + 1)) {
-    if (keys().slot_size(*slot) > 0) return false;
-    occupied_.Remove(*slot);
-  }
-  return true;
-}
-
 bool Follower::CatchUp(Budget& budget) {
   if (IsCurrent()) return true;
   if (std::exchange(obsolete_, false)) {
     memory_.Discard(std::exchange(index_, std::make_unique<Index>(definition_)));
-    occupied_ = removing_ = {};
+    removing_.Clear();
     evicted_ = 0;
   }
   needs_maintenance_ = true;
@@ -94,9 +84,8 @@ void Follower::Maintain(Budget& budget) {
 
 bool Follower::RemoveStale(Budget& budget) {
   while (removing_.empty() || index_->RemoveSlots(removing_, &removal_cursor_, budget)) {
-    removing_ = stale_ & occupied_;
+    removing_ = stale_ & index_->used_slots();
     if (removing_.empty()) return true;
-    occupied_ -= removing_;
     removal_cursor_ = 0;
   }
   return false;
@@ -115,7 +104,6 @@ bool Follower::ScanStale(Budget& budget) {
     scan_cursor_ = keys().Scan(scan_cursor_, scan_slot_, [&](const Entry& entry) {
       budget.Spend(kLookupNanos);
       if (entry.is_string() || !index_->Covers(entry.key())) return;
-      occupied_.Add(scan_slot_);
       index_->Update(entry.key(), scan_slot_, &entry, engine_.now_ms, budget);
     });
   } while (budget.Spend(kLookupNanos / 10));
@@ -138,11 +126,7 @@ void Follower::Update(const HashedKey& key, Budget& budget) {
   const slots::Slot slot = SlotOf(key);
   // A stale slot must get no document, because the deletion of its key would go unnoticed.
   const Entry* entry = stale_.Contains(slot) ? nullptr : keys().FindRaw(key);
-  if (entry != nullptr) {
-    occupied_.Add(slot);
-  } else if (evicted_ > 0) {
-    --evicted_;
-  }
+  if (entry == nullptr && evicted_ > 0) --evicted_;
   index_->Update(key.bytes, slot, entry, engine_.now_ms, budget);
   budget.Spend(kLookupNanos);
 }

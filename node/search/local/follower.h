@@ -45,8 +45,6 @@ class Follower {
 
   // True if the index has exactly the documents that the database has now.
   bool IsCurrent() const;
-  // True if all documents are in these slots. REQUIRES: IsCurrent().
-  bool IsWithin(const slots::SlotSet& slots);
 
   const Index& index() const { return *index_; }
   const std::shared_ptr<const Definition>& definition() const { return definition_; }
@@ -79,8 +77,7 @@ class Follower {
   bool needs_maintenance_ = false;
   TouchedKeys touched_;
 
-  slots::SlotSet occupied_;  // Includes each slot that has documents, unless it is in `removing_`.
-  slots::SlotSet stale_;     // Their scans have not begun.
+  slots::SlotSet stale_;  // Their scans have not begun.
   slots::SlotSet removing_;
   DocId removal_cursor_ = 0;
   slots::Slot scan_slot_ = 0;

@@ -52,7 +52,6 @@ class LiveIndex : private ScheduledTask {
   void Leave(IndexReader& reader);
 
   const Follower& follower() const { return follower_; }
-  bool IsWithin(const slots::SlotSet& slots) { return follower_.IsWithin(slots); }
   bool is_dropped() const { return dropped_; }
   // Equal on nodes that have equal definitions.
   uint64_t digest() const { return digest_; }
