@@ -210,6 +210,7 @@ size_t Index::MemoryUsage() const {
 
 size_t Index::GarbageBytes() const {
   size_t bytes = 0;
+  for (const auto& vectors : vectors_) bytes += vectors == nullptr ? 0 : vectors->GarbageBytes();
   for (const auto& segment : retired_) bytes += segment->MemoryUsage();
   for (const auto& segment : segments_) {
     if (segment == nullptr || segment->live_count() == segment->size()) continue;
