@@ -85,9 +85,10 @@ absl::Status ReadAllIndexes(const CopySide& source, std::vector<node::StoredInde
       if (words.ok()) {
         indexes->push_back({database, {*std::move(words)}});
       } else {
-        WarnAboutIndex(absl::StrCat("Cannot recreate ", IndexInDatabase(name.text, database), ": ",
-                                    words.status().message(), ". Create it with FT.CREATE."),
-                       report);
+        WarnAboutIndex(
+            absl::StrCat("Cannot recreate ", IndexInDatabase(name.text, database), ": ",
+                         words.status().message(), ". Create a replacement with FT.CREATE."),
+            report);
       }
     }
   }
@@ -137,8 +138,10 @@ std::vector<node::StoredIndex> ReadIndexes(const CopySide& source, IndexReport* 
         report);
   }
   if (!indexes.empty()) {
-    WarnAboutIndex("FT.INFO shows no aliases of search indexes. Add them with FT.ALIASADD.",
-                   report);
+    WarnAboutIndex(
+        "FT.INFO shows no aliases of search indexes. Add them with FT.ALIASADD. That of RediSearch "
+        "also omits EF_RUNTIME, EPSILON, PHONETIC, TEMPORARY and synonyms.",
+        report);
   }
   return indexes;
 }

@@ -165,7 +165,7 @@ class StandaloneIndexesTest(BackupTest):
         self.assertNotIn(built_in, [row[:4] for row in node.call("MODULE", "LIST")])
         node.call("FT.CREATE", "real", "SCHEMA", "kind", "TAG")
         node.call("FT.ADD", "real", "d", 1, "FIELDS", "kind", "a")
-        self.assertEqual(count(node.call, "real"), 1)
+        self.assertEqual(node.call("FT.SEARCH", "real", "@kind:{a}", "NOCONTENT"), [1, b"d"])
 
 
 @slotmesh_only("built-in search")

@@ -117,6 +117,7 @@ class UpgradeTest(E2eTest):
             self.skipTest("the release has JSON")
         key = tag_of_each_slot()[cluster.slots_of(new)[0]]
         write = ("JSON.SET", key, "$", 1)
+        create = ("FT.CREATE", "index", "SCHEMA", "kind", "TAG")
 
         def refuses(*words: object) -> bool:
             with new.connect() as client:
@@ -125,11 +126,14 @@ class UpgradeTest(E2eTest):
         for node in (new, second):
             self.restart(node, self.settings.node_binary)
         self.assertTrue(refuses(*write))
+        self.assertTrue(refuses(*create))
         self.assertTrue(refuses("EVAL", "return redis.call('BF.ADD', KEYS[1], 1)", 1, key))
         self.restart(last, self.settings.node_binary)
         wait_until(lambda: new.call(*write), SECONDS, "the write is accepted")
+        new.call(*create)
         self.restart(last, self.settings.old_node_binary)
         wait_until(lambda: refuses(*write), SECONDS, "the write is refused again")
+        new.call("FT.DROPINDEX", "index")
         self.assertTrue(refuses("RESTORE", key, 0, new.call("DUMP", key), "REPLACE"))
         self.assertEqual(new.call("JSON.GET", key), b"1")
         new.call("CONFIG", "SET", "cluster-require-full-coverage", "no")

@@ -84,7 +84,7 @@ void DropAfterDocuments(Engine& engine, SharedChanges* shared, Client& client,
 void RunDrop(CommandContext& ctx, Args args, std::string_view option, bool deletes_by_default) {
   const bool has_option = args.size() > 2 && !args[2].empty();
   if (args.size() > 3 || (has_option && !EqualsIgnoreCase(args[2], option)))
-    return ctx.reply().Error(WireStatus("Unknown argument"));
+    return ctx.reply().Error(WireStatus("-Unknown argument"));
   if (!MayEditOrReply(ctx, {args[1]})) return;
   const SearchFamily& family = ctx.family<SearchFamily>();
   const auto definition = family.catalog.Find(ctx.client().database, args[1]);

@@ -1,5 +1,6 @@
 #include "node/search/definitions/index_edits.h"
 
+#include <string_view>
 #include <utility>
 
 #include "node/resp/errors.h"
@@ -8,6 +9,17 @@
 
 namespace slotmesh::node::search {
 namespace {
+
+// Redis OM compares the whole text. The dash keeps ERR from being added.
+constexpr std::string_view kUnknownIndex = "-Unknown index name";
+
+// The index that has this name or alias, or null.
+const IndexRecord* FindRecord(const DatabaseIndexes& indexes, const std::string& name) {
+  for (const auto& [own_name, record] : indexes) {
+    if (own_name == name || record.aliases.contains(name)) return &record;
+  }
+  return nullptr;
+}
 
 std::vector<std::string_view> ViewsOfWords(const std::vector<std::string>& words) {
   return {words.begin(), words.end()};
@@ -23,9 +35,9 @@ bool EraseAlias(DatabaseIndexes& indexes, const std::string& alias) {
 absl::Status InsertAlias(DatabaseIndexes& indexes, const std::string& alias,
                          const std::string& index) {
   const auto found = indexes.find(index);
-  if (found == indexes.end()) return WireStatus("Unknown index name (or name is an alias itself)");
-  if (indexes.contains(alias)) return WireStatus("Alias conflicts with an existing index name");
-  if (FindRecord(indexes, alias) != nullptr) return WireStatus("Alias already exists");
+  if (found == indexes.end()) return WireStatus("-Unknown index name (or name is an alias itself)");
+  if (indexes.contains(alias)) return WireStatus("-Alias conflicts with an existing index name");
+  if (FindRecord(indexes, alias) != nullptr) return WireStatus("-Alias already exists");
   found->second.aliases.insert(alias);
   return absl::OkStatus();
 }
@@ -36,16 +48,9 @@ absl::StatusOr<Definition> DefinitionOf(const IndexRecord& record) {
   return ParseDefinition(ViewsOfWords(record.words));
 }
 
-const IndexRecord* FindRecord(const DatabaseIndexes& indexes, const std::string& name) {
-  for (const auto& [own_name, record] : indexes) {
-    if (own_name == name || record.aliases.contains(name)) return &record;
-  }
-  return nullptr;
-}
-
 IndexEdit CreateIndex(const Definition& definition) {
   return [words = DefinitionWords(definition)](DatabaseIndexes& indexes) {
-    if (FindRecord(indexes, words[0]) != nullptr) return WireStatus("Index already exists");
+    if (FindRecord(indexes, words[0]) != nullptr) return WireStatus("-Index already exists");
     indexes[words[0]].words = words;
     return absl::OkStatus();
   };
@@ -86,7 +91,7 @@ IndexEdit UpdateAlias(std::string alias, std::string index) {
 
 IndexEdit DeleteAlias(std::string alias) {
   return [alias = std::move(alias)](DatabaseIndexes& indexes) {
-    return EraseAlias(indexes, alias) ? absl::OkStatus() : WireStatus("Alias does not exist");
+    return EraseAlias(indexes, alias) ? absl::OkStatus() : WireStatus("-Alias does not exist");
   };
 }
 

@@ -5,7 +5,6 @@
 #define SLOTMESH_NODE_SEARCH_DEFINITIONS_INDEX_EDITS_H_
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -14,12 +13,7 @@
 
 namespace slotmesh::node::search {
 
-// Redis OM compares the whole text.
-inline constexpr std::string_view kUnknownIndex = "Unknown index name";
-
 absl::StatusOr<Definition> DefinitionOf(const IndexRecord& record);
-// The index that has this name or alias, or null.
-const IndexRecord* FindRecord(const DatabaseIndexes& indexes, const std::string& name);
 
 IndexEdit CreateIndex(const Definition& definition);
 // `words` are those of FT.ALTER, from the index's name on.
