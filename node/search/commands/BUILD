@@ -1,5 +1,6 @@
 # The FT commands.
 load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
+load("//node/commands/testing:scripts.bzl", "script_test")
 
 cc_folder(
     name = "commands",
@@ -31,5 +32,16 @@ cc_tests(
     deps = [
         ":testing",
         "//gossip/sim",
+    ],
+)
+
+script_test(
+    name = "search_script_test",
+    srcs = ["search_script_test.cc"],
+    scripts = glob(["scripts/*.script"]),
+    deps = [
+        ":commands",
+        "//node/commands/hashes",
+        "//node/commands/json",
     ],
 )
