@@ -109,6 +109,14 @@ bool IsUnreachable(PrimaryHealth health) {
   return health == PrimaryHealth::kDown || health == PrimaryHealth::kSuspected;
 }
 
+void WarnOfLastReplica(const slots::SlotMap& map, const slots::NodeId& leaving,
+                       const OperationEnvironment& environment) {
+  const slots::ShardInfo* const shard = map.ShardOf(leaving);
+  if (shard == nullptr || shard->slots.empty() || shard->replicas != std::vector{leaving}) return;
+  environment.Report(
+      "risk", StrCat("warning: ", PrimaryAddress(map, shard->id), " is left without a replica"));
+}
+
 }  // namespace
 
 absl::Status Operations::AddNode(const NodeAddress& node, const std::string& replica_of,
@@ -362,11 +370,7 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
     if (auto status = EmptyShard(*node, accept_data_loss); !status.ok()) return status;
   }
   if (auto status = DealOutReplicas(*node); !status.ok()) return status;
-  const slots::ShardInfo* const shard = checked->map->ShardOf(node->id);
-  if (shard != nullptr && !shard->slots.empty() && shard->replicas == std::vector{node->id}) {
-    environment_.Report("risk", StrCat("warning: ", PrimaryAddress(*checked->map, shard->id),
-                                       " is left without a replica"));
-  }
+  WarnOfLastReplica(*checked->map, node->id, environment_);
   environment_.Report("remove", StrCat("taking ", AddressOf(*node), " out"));
   if (auto refused = control_.Forget(node->id, kStepTimeout); !refused.ok()) {
     // The leader of a declared cluster may have removed the member first. A node that removes

@@ -14,8 +14,6 @@
 namespace slotmesh::node::json {
 namespace {
 
-using Type = Expression::Type;
-
 // RFC 9535 allows no larger integer. The parser clamps to it, so that sums cannot overflow.
 constexpr int64_t kIndexMax = int64_t{1} << 53;
 
@@ -29,22 +27,23 @@ constexpr auto kEndsName = [] {
 }();
 
 // Longer signs precede their prefixes.
-constexpr std::pair<std::string_view, Type> kComparisons[] = {
-    {"==", Type::kEqual},          {"!=", Type::kNotEqual}, {"<=", Type::kLessOrEqual},
-    {">=", Type::kGreaterOrEqual}, {"<", Type::kLess},      {">", Type::kGreater},
-    {"=~", Type::kRegex},
+constexpr std::pair<std::string_view, Expression::Type> kComparisons[] = {
+    {"==", Expression::Type::kEqual},       {"!=", Expression::Type::kNotEqual},
+    {"<=", Expression::Type::kLessOrEqual}, {">=", Expression::Type::kGreaterOrEqual},
+    {"<", Expression::Type::kLess},         {">", Expression::Type::kGreater},
+    {"=~", Expression::Type::kRegex},
 };
 
 struct Function {
   std::string_view opening;
-  Type type;
+  Expression::Type type;
   int arity;
   bool needs_query = false;
 };
 constexpr Function kFunctions[] = {
-    {"length(", Type::kLength, 1},     {"count(", Type::kCount, 1, true},
-    {"value(", Type::kValue, 1, true}, {"match(", Type::kMatch, 2},
-    {"search(", Type::kSearch, 2},
+    {"length(", Expression::Type::kLength, 1},     {"count(", Expression::Type::kCount, 1, true},
+    {"value(", Expression::Type::kValue, 1, true}, {"match(", Expression::Type::kMatch, 2},
+    {"search(", Expression::Type::kSearch, 2},
 };
 
 // The JSON text for the content of a string in either kind of quotes.
@@ -79,6 +78,8 @@ class PathParser {
   }
 
  private:
+  using Type = Expression::Type;
+
   [[gnu::cold]] void Fail(std::string_view expected) {
     status_.Update(absl::InvalidArgumentError(StrCat(
         "invalid path: expected ", expected, " at position ", text_.size() - rest_.size() + 1)));

@@ -22,9 +22,9 @@ bool IsAscii(std::string_view text) {
 }
 
 // Passes the events of RapidJSON's reader to a builder.
-class Events : public rapidjson::BaseReaderHandler<> {
+class ReaderEvents : public rapidjson::BaseReaderHandler<> {
  public:
-  Events(Builder& builder, size_t depth_max, bool checks_utf8)
+  ReaderEvents(Builder& builder, size_t depth_max, bool checks_utf8)
       : builder_(builder), depth_max_(depth_max), checks_utf8_(checks_utf8) {}
 
   // Overwrites the text. The reader recurses, and Open() bounds its depth.
@@ -121,7 +121,8 @@ bool IsUtf8(std::string_view text) {
 absl::StatusOr<Value> ParseText(std::string_view text) {
   if (text.size() > kDocumentBytesMax) return absl::InvalidArgumentError(kTooLarge);
   Builder builder;
-  Events events(builder, kDepthMax, !IsAscii(text) || text.find("\\u") != std::string_view::npos);
+  ReaderEvents events(builder, kDepthMax,
+                      !IsAscii(text) || text.find("\\u") != std::string_view::npos);
   Scratch copy;
   copy.Append(text);
   const rapidjson::ParseResult result = events.Read(copy);
@@ -148,7 +149,7 @@ bool PieceParser::Add(std::string_view piece, bool is_last) {
     unparsed_ += piece;
     return true;
   }
-  Events events(builder_, kStoredDepthMax, /*checks_utf8=*/false);
+  ReaderEvents events(builder_, kStoredDepthMax, /*checks_utf8=*/false);
   Scratch text;
   events.LeadIn(text);
   text.Append(unparsed_);
