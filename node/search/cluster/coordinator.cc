@@ -119,7 +119,8 @@ bool Coordinator::Gather(Budget& budget) {
 void Coordinator::EndPass() {
   const std::unique_ptr<ShardPass> pass = std::move(pass_);
   Answer& answer = pass->answer();
-  if (answer.outcome == CallOutcome::kFailed) return status_.Update(WireStatus(answer.reason));
+  if (answer.outcome == CallOutcome::kFailed)
+    return status_.Update(WireStatus("-" + answer.reason));
   if (answer.outcome != CallOutcome::kServed) return BeginRound();
   std::vector<ShardResult> results;
   results.push_back({std::move(answer.parts)});
@@ -148,7 +149,7 @@ void Coordinator::TimeOut() {
   std::string obstacle = "the result takes too long to merge";
   if (pass_ != nullptr) obstacle = pass_->DescribeObstacle();
   if (round_ != nullptr) obstacle = round_->DescribeObstacle();
-  status_ = WireStatus(StrCat("Timeout limit was reached: ", obstacle));
+  status_ = WireStatus(StrCat("-Timeout limit was reached: ", obstacle));
   timed_out_ = true;
 }
 

@@ -142,7 +142,7 @@ void Coverage::OnAnswer(int64_t now_ns, uint64_t call, AnswerFrame frame) {
       return Retry(now_ns, piece, half, answer.reason);
     }
     case CallOutcome::kFailed:
-      return status_.Update(WireStatus(answer.reason));
+      return status_.Update(WireStatus("-" + answer.reason));
   }
 }
 

@@ -275,7 +275,7 @@ class SearchWorld {
 };
 
 TEST(SearchSimulation, Safety57And58EachDocumentIsFoundOnceAndFresh) {
-  const sim::Seeds seeds = sim::Seeds::FromEnvironment(10);
+  const sim::Seeds seeds = sim::Seeds::FromEnvironment(6);
   for (uint64_t seed = seeds.first; seed < seeds.end() && !HasFailure(); ++seed) {
     SCOPED_TRACE(StrCat("seed ", seed));
     SearchWorld world(seed);

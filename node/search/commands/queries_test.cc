@@ -29,7 +29,8 @@ void ChangeAtRandom(SearchNode& node, std::mt19937& random) {
     case 0:
       return keyspace.Swap(0, 1);
     case 1:
-      return random() % 8 == 0 ? keyspace.Flush() : keyspace.database(0).FlushSlot(hashed.slot);
+      return random() % 8 == 0 ? keyspace.database(0).Flush()
+                               : keyspace.database(0).FlushSlot(hashed.slot);
     case 2:
       if (auto table = keyspace.database(1).TakeSlot(hashed.slot))
         keyspace.database(0).AdoptSlot(std::move(table));
@@ -69,7 +70,7 @@ TEST(FollowedIndex, EqualsAScanAfterAnyChanges) {
   for (uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     std::mt19937 random(seed);
     SearchNode node(/*has_slots=*/seed % 2 == 0);
-    node.Define("PREFIX 1 d SCHEMA n TAG");
+    for (const int database : {0, 1}) node.Define("PREFIX 1 d SCHEMA n TAG", database);
     const std::unique_ptr<Client> reader = node.Connect();
     for (int step = 1; step <= 4000; ++step) {
       ChangeAtRandom(node, random);

@@ -52,8 +52,6 @@ class Follower {
   slots::Slot SlotOf(const HashedKey& key) const { return whole_ ? database_ : key.slot; }
   size_t backlog() const { return touched_.size(); }
   bool is_scanning() const { return scanning_; }
-  // True if the index describes keys that were flushed or swapped since.
-  bool is_obsolete() const { return obsolete_; }
   bool needs_maintenance() const { return needs_maintenance_ && !obsolete_; }
 
  private:

@@ -33,7 +33,7 @@ class LiveIndex : private ScheduledTask {
   static constexpr size_t kReadersMax = 32;
   // A longer backlog does not grow: a slice then lasts until it has indexed as many keys as were
   // written since the last one. That slows the writers down.
-  static constexpr size_t kBacklogKeys = 4096;
+  static constexpr size_t kBacklogKeys = 512;
 
   LiveIndex(const Engine& engine, Scheduler& scheduler, IndexMemory& memory, int database,
             std::shared_ptr<const Definition> definition);
