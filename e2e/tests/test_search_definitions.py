@@ -164,8 +164,8 @@ class StandaloneIndexesTest(BackupTest):
         node.call("MODULE", "LOAD", REDISEARCH)
         self.assertNotIn(built_in, [row[:4] for row in node.call("MODULE", "LIST")])
         node.call("FT.CREATE", "real", "SCHEMA", "kind", "TAG")
-        node.call("FT.ADD", "real", "d", 1, "FIELDS", "kind", "a")
-        self.assertEqual(node.call("FT.SEARCH", "real", "@kind:{a}", "NOCONTENT"), [1, b"d"])
+        node.call("FT.ADD", "real", "d", 1, "FIELDS", "kind", "x")
+        self.assertEqual(node.call("FT.SEARCH", "real", "@kind:{x}", "NOCONTENT"), [1, b"d"])
 
 
 @slotmesh_only("built-in search")
