@@ -13,7 +13,7 @@
 namespace slotmesh::node::search {
 namespace {
 
-constexpr FieldId kBody = 0, kKind = 1, kPrice = 2;
+constexpr FieldId kBody = 0, kKind = 1, kPrice = 2, kNote = 3;
 using Scores = std::map<std::string, double>;
 
 // Runs a job in slices that end at each chance.
@@ -27,7 +27,8 @@ void Complete(Job job) {
 }
 
 Clause Word(std::string text, Pattern::Form form = Pattern::Form::kExact) {
-  return {.type = Clause::Type::kWord, .fields = {kBody}, .patterns = {{std::move(text), form}}};
+  return {
+      .type = Clause::Type::kWord, .fields = {kBody, kNote}, .patterns = {{std::move(text), form}}};
 }
 
 Clause Near(std::vector<Clause> words, uint32_t slop, bool in_order) {
@@ -71,11 +72,12 @@ class MatcherTest : public testing::Test {
     return keys;
   }
 
-  Index index_{std::make_shared<Definition>(
-      Definition{.on_json = true,
-                 .fields = {{"$.body", "body"},
-                            {"$.kind", "kind", FieldType::kTag},
-                            {"$.price", "price", FieldType::kNumeric}}})};
+  Index index_{
+      std::make_shared<Definition>(Definition{.on_json = true,
+                                              .fields = {{"$.body", "body"},
+                                                         {"$.kind", "kind", FieldType::kTag},
+                                                         {"$.price", "price", FieldType::kNumeric},
+                                                         {"$.note", "note"}}})};
 };
 
 TEST_F(MatcherTest, AWordFindsItsInflectionsAndScoresByBm25) {
@@ -97,8 +99,9 @@ TEST_F(MatcherTest, APhraseSkipsStopWordsAndStaysInOneValue) {
   Put("b", R"({"body":"green blue red"})");
   Put("c", R"({"body":["red","green"]})");
   Put("d", R"({"body":"red red"})");
+  Put("e", R"({"body":"red","note":"green"})");
   EXPECT_EQ(Keys(Near({Word("red"), Word("the"), Word("green")}, 0, true)), "a");
-  EXPECT_EQ(Keys(Near({Word("red"), Word("green")}, 1, false)), "ab");
+  EXPECT_EQ(Keys(Near({Word("red"), Word("green")}, 1, false)), "abe");
   EXPECT_EQ(Keys(Near({Word("green"), Word("red")}, 1, true)), "b");
   EXPECT_EQ(Keys(Near({Word("red"), Word("red")}, 0, false)), "d");
 }

@@ -5,21 +5,21 @@
 
 namespace slotmesh::node::search {
 
-Proximity::Proximity(std::vector<TermIds> words, uint32_t slop, bool in_order)
+Proximity::Proximity(std::vector<Tokens> words, uint32_t slop, bool in_order)
     : words_(std::move(words)), span_max_(words_.size() - 1 + slop), in_order_(in_order) {
-  for (TermIds& terms : words_) {
-    std::sort(terms.begin(), terms.end());
-    for (const TermId term : terms) filter_ |= FilterBit(term);
+  for (Tokens& tokens : words_) {
+    std::sort(tokens.begin(), tokens.end());
+    for (const Token token : tokens) filter_ |= FilterBit(token);
   }
 }
 
 void Proximity::Reset() { marks_.assign(words_.size(), kUnseen); }
 
-bool Proximity::Advance(TermId term) {
-  if (term == kNoTerm) Reset();
-  int64_t* oldest = nullptr;  // A term stands for only one of two equal words.
+bool Proximity::Advance(Token token) {
+  if (static_cast<TermId>(token) == kNoTerm) Reset();
+  int64_t* oldest = nullptr;  // A token stands for only one of two equal words.
   for (size_t i = words_.size(); i-- > 0;) {
-    if (!std::binary_search(words_[i].begin(), words_[i].end(), term)) continue;
+    if (!std::binary_search(words_[i].begin(), words_[i].end(), token)) continue;
     if (in_order_) marks_[i] = i == 0 ? position_ : marks_[i - 1];
     if (oldest == nullptr || marks_[i] < *oldest) oldest = &marks_[i];
   }

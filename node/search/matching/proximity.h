@@ -6,29 +6,35 @@
 #include <vector>
 
 #include "node/search/indexes/term_index.h"
+#include "node/search/parser/definition.h"
 
 namespace slotmesh::node::search {
 
 class Proximity {
  public:
-  // Each of `words` lists the terms that may stand for it. `slop` other terms may stand among them.
-  Proximity(std::vector<TermIds> words, uint32_t slop, bool in_order);
+  // A term together with its field.
+  using Token = uint64_t;
+  using Tokens = std::vector<Token>;
+  static Token TokenOf(FieldId field, TermId term) { return uint64_t{field} << 32 | term; }
+
+  // Each of `words` lists the tokens that may stand for it. `slop` others may stand among them.
+  Proximity(std::vector<Tokens> words, uint32_t slop, bool in_order);
 
   // Begins a text.
   void Reset();
-  // Takes the text's next term. Returns true if it completes the words.
-  bool Completes(TermId term) {
+  // Takes the text's next token. Returns true if it completes the words.
+  bool Completes(Token token) {
     ++position_;
-    return (filter_ & FilterBit(term)) != 0 && Advance(term);
+    return (filter_ & FilterBit(token)) != 0 && Advance(token);
   }
 
  private:
   static constexpr int64_t kUnseen = INT64_MIN / 2;
-  static uint64_t FilterBit(TermId term) { return uint64_t{1} << term % 64; }
+  static uint64_t FilterBit(Token token) { return uint64_t{1} << token % 64; }
 
-  bool Advance(TermId term);
+  bool Advance(Token token);
 
-  std::vector<TermIds> words_;
+  std::vector<Tokens> words_;
   const int64_t span_max_;
   const bool in_order_;
   uint64_t filter_ = FilterBit(kNoTerm);

@@ -17,6 +17,8 @@ bool HasScoredWord(const Clause& clause) {
 }  // namespace
 
 bool NeedsStatistics(const Query& query) {
+  // As in RediSearch, TFIDF scores * like a word that each document has once.
+  if (query.filter.type == Clause::Type::kAll) return query.scorer == Scorer::kTfIdf;
   return query.scorer != Scorer::kDocScore && HasScoredWord(query.filter);
 }
 
@@ -77,11 +79,11 @@ double SegmentScorer::HighestFrequency(const Segment& segment, LocalId doc) cons
 }
 
 Task SegmentScorer::Score(const Segment& segment, const Bitmap& matches) {
+  const bool counts_words = statistics_ != nullptr && !plan_.groups.empty();
   scored_.resize(matches.Count());
-  matches.ForEach(
-      [next = scored_.data(), score = statistics_ == nullptr ? 1.0 : 0.0](LocalId doc) mutable {
-        *next++ = {doc, score};
-      });
+  matches.ForEach([next = scored_.data(), score = counts_words ? 0.0 : 1.0](LocalId doc) mutable {
+    *next++ = {doc, score};
+  });
   if (statistics_ != nullptr) {
     for (size_t rank = 0; rank < scored_.size(); ++rank) ranks_[scored_[rank].doc] = rank;
     const auto count = [&](FieldId field, auto postings) { Count(matches, field, postings); };

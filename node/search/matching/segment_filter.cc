@@ -1,6 +1,7 @@
 #include "node/search/matching/segment_filter.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "node/data/geohash.h"
@@ -25,11 +26,12 @@ Iterator AddSome(Iterator next, Iterator end, Bitmap* docs) {
   return next;
 }
 
-bool FeedSome(TermIndex::Text* text, Proximity& proximity) {
+bool FeedSome(FieldId field, TermIndex::Text* text, Proximity& proximity) {
   const TermIndex::Text part = {text->first, std::min<uint32_t>(text->size, kItemsPerStep)};
   *text = {part.end(), text->size - part.size};
-  return std::any_of(part.begin(), part.end(),
-                     [&](TermId term) { return proximity.Completes(term); });
+  return std::any_of(part.begin(), part.end(), [&](TermId term) {
+    return proximity.Completes(Proximity::TokenOf(field, term));
+  });
 }
 
 }  // namespace
@@ -87,30 +89,34 @@ Task SegmentFilter::EvaluateAnd(const PlanNode& node, const Bitmap& candidates, 
   if (node.clause->slop.has_value()) co_await KeepNear(node, matches);
 }
 
-// The words must stand in one field.
+// As in RediSearch, positions run on from one field into the next. A phrase stays in its field.
 Task SegmentFilter::KeepNear(const PlanNode& node, Bitmap* matches) {
-  std::vector<absl::Span<const TermGroup>> words;
+  if (std::ranges::count_if(node.children, IsChoiceOfWords) < 2) co_return;
+  std::vector<Proximity::Tokens> words;
+  std::set<FieldId> fields;
   for (const PlanNode& child : node.children) {
-    if (IsChoiceOfWords(child)) words.push_back(plan_.GroupsOf(child));
-  }
-  if (words.size() < 2) co_return;
-  const Bitmap candidates = std::exchange(*matches, {});
-  for (const FieldId field : words[0][0].fields) {
-    const TermIndex& index = *segment_.field(field).terms;
-    std::vector<TermIds> terms(words.size());
-    for (size_t i = 0; i < words.size(); ++i) {
-      for (const TermGroup& group : words[i]) {
-        if (std::ranges::count(group.fields, field) > 0)
-          co_await FindTerms(slices_, index, group, &terms[i]);
+    if (!IsChoiceOfWords(child)) continue;
+    words.emplace_back();
+    for (const TermGroup& group : plan_.GroupsOf(child)) {
+      for (const FieldId field : group.fields) {
+        TermIds terms;
+        co_await FindTerms(slices_, *segment_.field(field).terms, group, &terms);
+        for (const TermId term : terms) words.back().push_back(Proximity::TokenOf(field, term));
+        fields.insert(field);
       }
     }
-    if (std::ranges::any_of(terms, &TermIds::empty)) continue;
-    Proximity proximity(std::move(terms), node.clause->slop.value_or(0), node.clause->in_order);
-    for (size_t doc = candidates.Next(0); doc < kSegmentDocsMax; doc = candidates.Next(doc + 1)) {
-      proximity.Reset();
-      for (TermIndex::Text text = index.TextOf(doc); text.size > 0 && !matches->Contains(doc);) {
-        co_await slices_.Spend(50 + words.size() * text.size);
-        if (FeedSome(&text, proximity)) matches->Add(doc);
+  }
+  const uint32_t slop = node.clause->slop.value_or(0);
+  const bool is_phrase = slop == 0 && node.clause->in_order;
+  Proximity proximity(std::move(words), slop, node.clause->in_order);
+  const Bitmap candidates = std::exchange(*matches, {});
+  for (size_t doc = candidates.Next(0); doc < kSegmentDocsMax; doc = candidates.Next(doc + 1)) {
+    for (const FieldId field : fields) {
+      if (is_phrase || field == *fields.begin()) proximity.Reset();
+      TermIndex::Text text = segment_.field(field).terms->TextOf(doc);
+      while (text.size > 0 && !matches->Contains(doc)) {
+        co_await slices_.Spend(50 + node.children.size() * text.size);
+        if (FeedSome(field, &text, proximity)) matches->Add(doc);
       }
     }
   }
