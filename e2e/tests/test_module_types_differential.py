@@ -83,7 +83,8 @@ class RedisModulesTest(NodesTest):
 @expand_cases
 class CopiesTest(NodesTest):
     def test_each_command_has_a_generator(self):
-        names = self.started(self.settings, {}).call("COMMAND", "LIST")
+        # e2e/search_model generates the commands of search.
+        names = self.started(self.settings, {"builtin-search": "no"}).call("COMMAND", "LIST")
         dotted = {name.upper().partition(b"|")[0] for name in names if b"." in name}
         self.assertEqual(dotted.difference(*MODULE_FAMILIES.values()), set())
 

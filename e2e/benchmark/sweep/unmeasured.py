@@ -1,5 +1,7 @@
 """The commands that have no workload, by reason. A name is written as COMMAND LIST writes it."""
 
+from harness.modules import REFUSED_SEARCH_COMMANDS
+
 _NAMES_BY_REASON = {
     "It returns a fixed text for people.": """
         acl|help client|help cluster|help command|help commandlog|help config|help function|help
@@ -38,6 +40,10 @@ _NAMES_BY_REASON = {
         serverbackup|position serverbackup|progress serverbackup|read serverbackup|select
         serverbackup|snapshot serverbackup|join""",
     "`e2e/bench --scripts` measures it.": "function|load",
+    "`e2e/bench --search` measures indexing and queries.": "ft.aggregate ft.create ft.search",
+    "A deployment sends it occasionally, to inspect or change an index.": """
+        ft._list ft.aliasadd ft.aliasdel ft.aliasupdate ft.alter ft.drop ft.dropindex ft.info""",
+    "It is always refused.": " ".join(REFUSED_SEARCH_COMMANDS),
 }
 
 UNMEASURED = {name for names in _NAMES_BY_REASON.values() for name in names.split()}

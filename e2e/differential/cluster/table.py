@@ -4,6 +4,7 @@ import dataclasses
 from collections.abc import Iterator
 from typing import Any
 
+from harness.modules import REFUSED_SEARCH_COMMANDS
 from harness.node import Node
 
 # A request has these words in place of those that differ between cases or clusters.
@@ -14,6 +15,8 @@ LIBRARY = "<library>"
 LIBRARY_DUMP = "<library-dump>"
 SCRIPT_HASH = "<script-hash>"
 PRIMARY_ID = "<primary-id>"
+# The FT commands need these indexes.
+INDEXES = ("kept", "dropped", "dropped-too")
 
 _NO_NODE = "0" * 40
 # Required arguments by name, else by type. Every member, field, group and consumer is named "1".
@@ -56,6 +59,15 @@ _ARGUMENTS = {
     "FCALL_RO": f"no_writes 1 {KEY} PING",
     "FLUSHALL": "SYNC",  # slotmesh does not count memory that it is about to free.
     "FLUSHDB": "SYNC",
+    "FT.AGGREGATE": "kept * LIMIT 0 1",
+    "FT.ALIASADD": "1 kept",
+    "FT.ALIASUPDATE": "1 kept",
+    "FT.ALTER": "kept SCHEMA ADD added TAG",
+    "FT.CREATE": "created PREFIX 1 nothing SCHEMA field TAG",
+    "FT.DROP": "dropped",
+    "FT.DROPINDEX": "dropped-too",
+    "FT.INFO": "kept",
+    "FT.SEARCH": "kept *",
     "FUNCTION LOAD": f"REPLACE {LIBRARY}",
     "FUNCTION RESTORE": f"{LIBRARY_DUMP} REPLACE",
     "GEOSEARCH": f"{KEY} FROMMEMBER 1 BYRADIUS 1 m",
@@ -131,6 +143,7 @@ _FAILING = frozenset({
     "MODULE UNLOAD", "OBJECT FREQ", "SCRIPT KILL", "SERVERBACKUP AUDIT", "SERVERBACKUP BASE",
     "SERVERBACKUP JOIN", "SERVERBACKUP MODULEDATA", "SERVERBACKUP PROGRESS", "SERVERBACKUP READ",
     "SERVERBACKUP KEEP", "SERVERBACKUP SELECT", "SERVERLOAD KEYS", "SERVERADMIN NEXT", "SWAPDB",
+    *map(str.upper, REFUSED_SEARCH_COMMANDS),
 })
 
 # These succeed only if their key is absent.
