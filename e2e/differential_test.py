@@ -29,6 +29,7 @@ def raw(notation):
 
     [a b] is an array, {a b} a map, and nil RESP2's null. A word that starts with one of `+-:,>`,
     or is `_`, is that line. Any other word is a bulk string, without a leading `$`.
+    A word that starts with `?` stands for a lost connection, and one with `__key` for an event.
     Quotes allow spaces and Python's escapes.
     """
     levels = [[]]
@@ -40,7 +41,7 @@ def raw(notation):
             parts = levels.pop()
             head = b"*%d" % len(parts) if token == b"]" else b"%%%d" % (len(parts) // 2)
             levels[-1].append(head + b"\r\n" + b"".join(parts))
-        elif word == b"_" or word.startswith((b"+", b"-", b":", b",", b">")):
+        elif word.startswith((b"+", b"-", b":", b",", b">", b"?", b"__key")) or word == b"_":
             levels[-1].append(word + b"\r\n")
         else:
             levels[-1].append(b"$-1\r\n" if token == b"nil" else bulk(word.removeprefix(b"$")))
@@ -60,7 +61,7 @@ def server_verdicts(rows, rule, test):
     """Whether the rows excuse each candidate of a test."""
     exceptions, fields = Exceptions(rows), test.split(" | ")
     if rule == "skip":
-        return [exceptions.skips(command.encode().split()) for command in fields]
+        return [exceptions.skips(codecs.escape_decode(one)[0].split()) for one in fields]
     command, _, listing = fields[0].partition(" after ")
     call = Call(codecs.escape_decode(command)[0].split(b" "), SECONDS, raw(listing))
     theirs, *candidates = map(raw, fields[1:])

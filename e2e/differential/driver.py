@@ -110,7 +110,8 @@ class Player:
         seconds, previous = self._seconds(), b""
         for command, theirs, ours in _results(commands, replies):
             what = b" ".join(_title(command))
-            if LOST in (theirs[:1], ours[:1]):
+            is_lost = LOST in (theirs[:1], ours[:1])
+            if is_lost and not self._exceptions.ends(command, theirs, ours):
                 return Difference(what, theirs, ours), False
             if not self._exceptions.same(Call(command, seconds, previous), theirs, ours):
                 if self._exceptions.ends(command, theirs, ours):
@@ -120,6 +121,8 @@ class Player:
             self.compared += 1
             if theirs[:1] == b"-":
                 self.errors += 1
+                if self._exceptions.ends(command, theirs, ours):
+                    return None, False  # The same error has left other data.
             else:
                 self._succeeded.append(command)
         return None, True
@@ -156,7 +159,9 @@ class Player:
         at = next((i for i, (a, b) in enumerate(zip(theirs, ours)) if a != b),
                   min(len(theirs), len(ours)))
         names = b" and ".join(_event(events[at : at + 1]) for events in lists)
-        shown = (b", ".join(b" ".join(event) for event in events[at : at + 3]) for events in lists)
+        shown = [b", ".join(b" ".join(event) for event in events[at : at + 3]) for events in lists]
+        if any(self._exceptions.ends(command, *shown) for command in self._succeeded):
+            return None
         keys = [_key(*event) for events in lists for event in events[at : at + 1]]
         return self._difference(b"events " + names, *shown, [b"EXISTS", *keys])
 

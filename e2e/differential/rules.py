@@ -69,6 +69,10 @@ def _times(per_second: int, row: Row, call: Call, theirs: bytes, ours: bytes) ->
     return theirs, row.ours.sub(replace, ours)
 
 
+def _adjacent(row: Row, call: Call, theirs: bytes, ours: bytes) -> Replies:
+    return _times(1, row, dataclasses.replace(call, seconds=1), theirs, ours)
+
+
 def _digits(_row: Row, _call: Call, theirs: bytes, ours: bytes) -> Replies:
     spellings = {(match[1], float(match[2])): match[0] for match in _DOUBLE.finditer(ours)}
 
@@ -138,6 +142,7 @@ RULES: dict[str, Rule] = {
     "masked": _masked,
     "seconds": functools.partial(_times, 1),
     "milliseconds": functools.partial(_times, 1000),
+    "adjacent": _adjacent,
     "digits": _digits,
     "sorted": functools.partial(_unordered, elements),
     "pairs": functools.partial(_unordered, pairs),

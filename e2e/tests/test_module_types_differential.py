@@ -52,7 +52,7 @@ class RedisModulesTest(NodesTest):
     def setUp(self):
         redis = dataclasses.replace(
             self.settings, kind="redis", redis_binary=PEERS["redis"].program)
-        peer = self.started(redis, loading(MODULES, self.folder))
+        peer = self.started(redis, {"crash-log-enabled": "no", **loading(MODULES, self.folder)})
         self.pair = Pair(peer, self.started(self.settings, {}))
         self.addCleanup(self.pair.close)
         self.exceptions = Exceptions.load_for_modules()
@@ -70,10 +70,15 @@ class RedisModulesTest(NodesTest):
     @cases(*COMPARED_FAMILIES)
     def test_each_server_restores_the_payloads_of_the_other_for(self, family):
         for commands in batches(family):
+            sent = [one for one in commands if not (self.exceptions.skips(one) or b"DB" in one)]
             for source, target in (self.pair.nodes, reversed(self.pair.nodes)):
                 self.pair.clean()
-                with source.connect() as connection:
-                    connection.pipeline([one for one in commands if not self.exceptions.skips(one)])
+                try:
+                    with source.connect() as connection:
+                        connection.pipeline(sent)
+                except ConnectionError:
+                    self.assertEqual(source.settings.kind, "redis", "only its crashes are known")
+                    continue
                 for key, payload in payloads(source).items():
                     target.call("RESTORE", key, 0, payload)
                 difference = Player(self.pair, self.exceptions).compare_keys()
@@ -81,11 +86,12 @@ class RedisModulesTest(NodesTest):
 
 
 @expand_cases
-class CopiesTest(NodesTest):
+class OwnCopiesTest(NodesTest):
     def test_each_command_has_a_generator(self):
         names = self.started(self.settings, {}).call("COMMAND", "LIST")
         dotted = {name.upper().partition(b"|")[0] for name in names if b"." in name}
-        self.assertEqual(dotted.difference(*MODULE_FAMILIES.values()), set())
+        # Only valkey-bloom has BF.LOAD, whose argument is a whole filter in its own encoding.
+        self.assertEqual(dotted.difference(*MODULE_FAMILIES.values()), {b"BF.LOAD"})
 
     @cases(*MODULE_FAMILIES)
     def test_a_replica_and_the_append_only_file_have_the_same_values_for(self, family):

@@ -23,8 +23,6 @@ CROWDS = rounds(10, nightly=1000)
 # The manual states that a full owner refuses EXEC instead of each queued command.
 RELAYED_WAYS = [way for way in WAYS if b"maxmemory" not in way.directives]
 OWN_WAYS = [way for way in WAYS if way.name in ("RESP3", "transactions")]
-# A move compresses a t-digest, which changes later estimates.
-MOVED_MODULE_FAMILIES = [family for family in MODULE_FAMILIES if family != "t_digest"]
 
 
 def by_kind(heard):
@@ -154,7 +152,7 @@ class MovingDifferentialTest(RelayedPairTest):
         seed = 0
         while mover.events < rounds(10, nightly=400) and mover.failure is None:
             seed += 1
-            for family in ("strings", "lists", "streams", *MOVED_MODULE_FAMILIES):
+            for family in ("strings", "lists", "streams", *MODULE_FAMILIES):
                 tester = self.compare_family(family, seed=str(seed))
                 # A fault of a move shows once, because the replay meets another moment.
                 self.assertFalse(tester.unrepeated, "\n\n".join(tester.unrepeated))

@@ -4,7 +4,7 @@ _NAMES_BY_REASON = {
     "It returns a fixed text for people.": """
         acl|help client|help cluster|help command|help commandlog|help config|help function|help
         hotkeys|help latency|help lolwut memory|help module|help object|help pubsub|help script|help
-        serverbackup|help serverload|help slowlog|help xgroup|help xinfo|help""",
+        serverbackup|help serverload|help slowlog|help xgroup|help xinfo|help json.debug|help""",
     "An operator sends it occasionally, to inspect or debug the server.": """
         serverbackup|audit serverbackup|base serverbackup|keep
         acl|cat acl|dryrun acl|genpass acl|getuser acl|list acl|log acl|users
@@ -29,6 +29,7 @@ _NAMES_BY_REASON = {
     "It ends the connection, or turns it into a stream.": "monitor quit shutdown",
     "A cluster has only one database by default.": "move swapdb",
     "It needs an eviction policy that is not the default.": "object|freq",
+    "Only the append-only files of valkey-bloom contain it.": "bf.load",
     "No peer has it.": "client|write-safety",
     "`e2e/bench --persistence` measures it.": "bgrewriteaof bgsave save",
     "`e2e/bench --replication` measures it.": "psync replconf sync",

@@ -82,7 +82,7 @@ def _assignment(v: Values) -> list[bytes]:
 
 def _set(v: Values) -> list[bytes]:
     if v.random.random() < 0.05:
-        return [b"narrow", b"$", v.one(b"[0.1,2.5]", b'{"a":[1.5,1e10]}', b"[1,2]", b"[3.14159]"),
+        return [b"narrow", b"$", v.one(b"[0.1,2.5]", b'{"a":[1.5,7e4]}', b"[1,2]", b"[3.14159]"),
                 b"FPHA", v.word(b"FP16", b"BF16", b"FP32", b"FP64", b"BAD")]
     return [*_assignment(v), *v.maybe(0.2, v.word(b"NX", b"XX"))]
 

@@ -92,6 +92,9 @@ def _reserve_top(v: Values) -> list[bytes]:
     shape = [_number(v, b"8", b"500"), _number(v, b"1", b"4")]
     if key == _INEXACT_KEY:
         return [key, count, *v.maybe(0.5, *shape, b"0.5")]
+    if count == b"10":
+        # Once collisions have lowered a count in a longer list, Redis orders its ties differently.
+        shape = [b"2000", b"4"]
     return [key, count, *shape, _number(v, b"1")]
 
 
@@ -105,7 +108,7 @@ def _observe(v: Values) -> list[bytes]:
     key = _any_key(v)
     if key == _INEXACT_KEY:
         return [key, *v.some(lambda: b"%g" % v.random.gauss(5, 5), 1, 300)]
-    return [key, *v.some(lambda: _observation(v), 1, 4)]
+    return [key, *v.some(lambda: _observation(v), 1, 5)]
 
 
 def _compression(v: Values, key: bytes) -> list[bytes]:
