@@ -3,7 +3,7 @@
 import random
 import re
 
-from differential.commands import FAMILIES, Generator
+from differential.commands import FAMILIES, MODULE_FAMILIES, Generator
 from differential.values import Values
 from harness import metrics
 from harness.modules import module
@@ -182,7 +182,8 @@ class ByteCountTest(SinglePortTest):
 
     def test_after_random_commands_of_every_family(self):
         names = {name for family in DATA_FAMILIES for name in FAMILIES[family]} - BEYOND_KEYS
-        for seed, family in enumerate(DATA_FAMILIES):
+        names = names.union(*MODULE_FAMILIES.values())
+        for seed, family in enumerate([*DATA_FAMILIES, *MODULE_FAMILIES]):
             commands = Generator(Values(random.Random(seed)), family, names)
             for _ in range(5):
                 self.client.pipeline([commands.next() for _ in range(400)])
