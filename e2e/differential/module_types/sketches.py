@@ -7,6 +7,7 @@ from differential.values import Values
 # Only this key gets a Top-K's random decay, or so many observations that a t-digest merges them.
 # Two slotmesh nodes must agree on it. The comparison with Redis skips it.
 _INEXACT_KEY = b"inexact"
+_SMALL_KEY = b"few"  # This t-digest stays so small that Redis finds each rank exactly.
 # Another argument could allocate gigabytes, or make a further key inexact. After a bad increment,
 # Redis never sends the rest of the reply to TOPK.INCRBY.
 AS_MADE = (
@@ -21,7 +22,7 @@ def _key(v: Values) -> bytes:
 
 
 def _any_key(v: Values) -> bytes:
-    return _INEXACT_KEY if v.random.random() < 0.2 else _key(v)
+    return v.one(_INEXACT_KEY, _SMALL_KEY) if v.random.random() < 0.25 else _key(v)
 
 
 def _number(v: Values, *valid: bytes) -> bytes:
@@ -108,7 +109,7 @@ def _observe(v: Values) -> list[bytes]:
     key = _any_key(v)
     if key == _INEXACT_KEY:
         return [key, *v.some(lambda: b"%g" % v.random.gauss(5, 5), 1, 300)]
-    return [key, *v.some(lambda: _observation(v), 1, 5)]
+    return [key, *v.some(lambda: _observation(v), 1, 3 if key == _SMALL_KEY else 5)]
 
 
 def _compression(v: Values, key: bytes) -> list[bytes]:
@@ -132,8 +133,9 @@ def _fraction(v: Values) -> bytes:
     return _number(v, b"0", b"0.1", b"0.25", b"0.5", b"0.9", b"0.999", b"1")
 
 
-def _rank(v: Values) -> bytes:
-    return _number(v, b"0", b"1", b"2", b"5", b"12", b"1000")
+def _ranks(v: Values) -> list[bytes]:
+    ranks = v.some(lambda: _number(v, b"0", b"1", b"2", b"5", b"12", b"1000"), 1, 3)
+    return [v.one(_SMALL_KEY, _any_key(v)), *ranks]
 
 
 def _query(make: Callable[[Values], bytes]) -> _Make:
@@ -209,8 +211,8 @@ T_DIGEST = {
     b"TDIGEST.CDF": (3, _query(_observation)),
     b"TDIGEST.RANK": (2, _query(_observation)),
     b"TDIGEST.REVRANK": (2, _query(_observation)),
-    b"TDIGEST.BYRANK": (2, _query(_rank)),
-    b"TDIGEST.BYREVRANK": (2, _query(_rank)),
+    b"TDIGEST.BYRANK": (2, _ranks),
+    b"TDIGEST.BYREVRANK": (2, _ranks),
     b"TDIGEST.TRIMMED_MEAN": (3, lambda v: [_any_key(v), *sorted([_fraction(v), _fraction(v)])]),
     b"TDIGEST.MIN": (1, _alone),
     b"TDIGEST.MAX": (1, _alone),
