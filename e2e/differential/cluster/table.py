@@ -73,7 +73,10 @@ _ARGUMENTS = {
     "GEOSEARCH": f"{KEY} FROMMEMBER 1 BYRADIUS 1 m",
     "GEOSEARCHSTORE": f"{KEY} {KEY} FROMMEMBER 1 BYRADIUS 1 m",
     "HOTKEYS START": "METRICS 1 CPU",
+    "JSON.ARRLEN": f"{KEY} $.a",
+    "JSON.ARRPOP": f"{KEY} $.a",
     "JSON.STRAPPEND": f'{KEY} $.s "1"',
+    "JSON.STRLEN": f"{KEY} $.s",
     "MIGRATE": f"127.0.0.1 {SINK_PORT} {KEY} 0 60000 REPLACE",
     "PFDEBUG": f"ENCODING {KEY}",
     "RESTORE": f"{KEY} 0 {PAYLOAD} REPLACE",
@@ -144,6 +147,7 @@ _FAILING = frozenset({
     "SERVERBACKUP JOIN", "SERVERBACKUP MODULEDATA", "SERVERBACKUP PROGRESS", "SERVERBACKUP READ",
     "SERVERBACKUP KEEP", "SERVERBACKUP SELECT", "SERVERLOAD KEYS", "SERVERADMIN NEXT", "SWAPDB",
     *map(str.upper, REFUSED_SEARCH_COMMANDS),
+    "BF.LOAD",  # Only valkey-bloom can produce its argument.
 })
 
 # These succeed only if their key is absent.
