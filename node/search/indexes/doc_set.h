@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "absl/types/span.h"
+
 namespace slotmesh::node::search {
 
 // The number of a document within its segment (segment.h).
@@ -65,6 +67,15 @@ class Bitmap {
   size_t MemoryUsage() const { return words_ == nullptr ? 0 : kWords * sizeof(uint64_t); }
 
   void Add(size_t id) { SetBits(id / 64, Bit(id)); }
+  // Faster than single calls if neighbours share words.
+  void AddAll(absl::Span<const LocalId> ids) {
+    for (size_t i = 0; i < ids.size();) {
+      const size_t word = ids[i] / 64;
+      uint64_t bits = 0;
+      for (; i < ids.size() && ids[i] / 64 == word; ++i) bits |= Bit(ids[i]);
+      SetBits(word, bits);
+    }
+  }
   void Remove(size_t id) {
     if (Contains(id)) KeepBits(id / 64, ~Bit(id));
   }

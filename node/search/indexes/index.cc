@@ -55,7 +55,8 @@ void Index::Update(std::string_view key, int slot, const Entry* entry, UnixMilli
   const auto is_current = [&](DocId doc) {
     const Segment& segment = *segments_[SegmentOf(doc)];
     const DocInfo& info = segment.InfoOf(LocalOf(doc));
-    return info.fingerprint == content.fingerprint && info.slot == slot && !segment.is_sparse();
+    return info.fingerprint == content.fingerprint && segment.SlotOf(LocalOf(doc)) == slot &&
+           !segment.is_sparse();
   };
   const DocId doc = old.has_value() && is_current(*old) ? *old : Append(name, slot);
   SetExpiry(doc, content.expiry);
@@ -96,7 +97,7 @@ DocId Index::Append(const HashedName& key, int slot) {
 
 void Index::Unlist(const HashedName& key, DocId doc) {
   std::unique_ptr<Segment>& segment = segments_[SegmentOf(doc)];
-  const slots::Slot slot = segment->InfoOf(LocalOf(doc)).slot;
+  const slots::Slot slot = segment->SlotOf(LocalOf(doc));
   SetExpiry(doc, kNoExpiry);
   docs_by_key_[TableOf(key)].Erase(key, doc);
   if (--docs_per_slot_[slot] == 0) used_slots_.Remove(slot);
@@ -144,7 +145,7 @@ bool Index::RemoveSlots(const slots::SlotSet& slots, DocId* cursor, Budget& budg
     const size_t local = segment ? segment->live().Next(LocalOf(*cursor)) : kSegmentDocsMax;
     *cursor = MakeDocId(SegmentOf(*cursor), local);
     if (local == kSegmentDocsMax) continue;
-    const bool leaves = slots.Contains(segment->InfoOf(local).slot);
+    const bool leaves = slots.Contains(segment->SlotOf(local));
     if (leaves) Remove(HashedName(KeyOf(*cursor)), *cursor);
     ++*cursor;
     if (!budget.Spend(leaves ? kNanosPerDocument : 5)) return false;

@@ -67,6 +67,12 @@ class Index {
   double NumberOf(DocId doc, FieldId field) const {
     return segments_[SegmentOf(doc)]->field(field).numbers.FirstOf(LocalOf(doc));
   }
+  // The first value of a SORTABLE field of type TEXT or TAG. Its case is folded unless it is UNF.
+  std::optional<std::string_view> SortTextOf(DocId doc, FieldId field) const {
+    const FieldIndex& index = segments_[SegmentOf(doc)]->field(field);
+    if (!index.has_sort_text.Contains(LocalOf(doc))) return std::nullopt;
+    return index.sort_texts[LocalOf(doc)];
+  }
   IndexFigures Figures() const;
   // The time grows with the number of segments and fields.
   size_t MemoryUsage() const;

@@ -21,7 +21,8 @@ bool IsFull(const FieldIndex& field) {
   if (field.terms == nullptr) return field.numbers.ascending().size() >= kNumbersMax;
   const NameList& terms = field.terms->terms().names();
   return terms.size() >= kTermsMax || terms.text_bytes() >= kNameBytesMax ||
-         field.terms->occurrences() >= kOccurrencesMax;
+         field.terms->occurrences() >= kOccurrencesMax ||
+         field.sort_texts.text_bytes() >= kNameBytesMax;
 }
 
 void AddTags(const Field& field, std::string_view text, LocalId doc, TermIndex& index) {
@@ -34,6 +35,12 @@ void AddTags(const Field& field, std::string_view text, LocalId doc, TermIndex& 
     const std::string term = field.case_sensitive ? std::string(tag) : FoldCase(tag);
     index.AddOccurrence(index.FindOrAdd(HashedName(term), /*stemmer=*/nullptr), doc);
   }
+}
+
+void AddSortText(const Field& field, const FieldContent& values, LocalId doc, FieldIndex& index) {
+  const std::string_view text = values.texts.empty() ? "" : values.texts[0];
+  index.sort_texts.Add(field.unnormalized ? text : FoldCase(text));
+  if (!values.texts.empty()) index.has_sort_text.Add(doc);
 }
 
 // Returns the number of words.
@@ -65,10 +72,11 @@ Segment::Segment(const Definition& definition) : definition_(definition) {
 }
 
 size_t Segment::MemoryUsage() const {
-  size_t bytes = sizeof(*this) + keys_.MemoryUsage() + docs_.capacity() * sizeof(DocInfo) +
-                 live_.MemoryUsage();
+  size_t bytes = sizeof(*this) + keys_.MemoryUsage() +
+                 docs_.capacity() * (sizeof(DocInfo) + sizeof(slots_[0])) + live_.MemoryUsage();
   for (const FieldIndex& field : fields_) {
     bytes += sizeof(field) + field.numbers.MemoryUsage() + field.missing.MemoryUsage() +
+             field.sort_texts.MemoryUsage() + field.has_sort_text.MemoryUsage() +
              (field.terms == nullptr ? 0 : field.terms->MemoryUsage());
   }
   return bytes;
@@ -83,6 +91,7 @@ LocalId Segment::Add(std::string_view key, int slot, const Content& content, Ana
     FieldIndex& index = fields_[i];
     if (!values.is_present && field.index_missing) index.missing.Add(doc);
     index.numbers.Add(doc, values.numbers);
+    if (field.sortable && index.terms != nullptr) AddSortText(field, values, doc, index);
     for (size_t value = 0; value < values.texts.size() && !field.no_index; ++value) {
       if (field.type == FieldType::kTag) {
         AddTags(field, values.texts[value], doc, *index.terms);
@@ -96,8 +105,8 @@ LocalId Segment::Add(std::string_view key, int slot, const Content& content, Ana
   }
   docs_.push_back({.fingerprint = content.fingerprint,
                    .score = content.score,
-                   .length = static_cast<uint32_t>(std::fmin(std::ceil(length), UINT32_MAX)),
-                   .slot = static_cast<uint16_t>(slot)});
+                   .length = static_cast<uint32_t>(std::fmin(std::ceil(length), UINT32_MAX))});
+  slots_.push_back(slot);
   live_.Add(doc);
   ++live_count_;
   live_length_ += docs_.back().length;

@@ -25,13 +25,15 @@ struct DocInfo {
   UnixMillis expiry = kNoExpiry;
   float score = 1;
   uint32_t length = 0;  // Its words, each with the weight of its field.
-  uint16_t slot = 0;
 };
 
 struct FieldIndex {
   std::unique_ptr<TermIndex> terms;  // Null unless the field is TEXT or TAG.
   NumberIndex numbers;
   Bitmap missing;
+  // For a SORTABLE field of type TEXT or TAG, the first value of each document.
+  NameList sort_texts;
+  Bitmap has_sort_text;
 };
 
 // How an index turns words into terms.
@@ -51,6 +53,7 @@ class Segment {
   uint64_t live_length() const { return live_length_; }
   std::string_view KeyOf(LocalId doc) const { return keys_[doc]; }
   const DocInfo& InfoOf(LocalId doc) const { return docs_[doc]; }
+  uint16_t SlotOf(LocalId doc) const { return slots_[doc]; }
   const FieldIndex& field(FieldId id) const { return fields_[id]; }
   size_t MemoryUsage() const;
 
@@ -70,6 +73,7 @@ class Segment {
   const Definition& definition_;
   NameList keys_;
   std::vector<DocInfo> docs_;
+  std::vector<uint16_t> slots_;  // Apart from `docs_`, where each would need 6 bytes of padding.
   std::vector<FieldIndex> fields_;
   Bitmap live_;
   size_t live_count_ = 0;

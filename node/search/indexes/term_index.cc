@@ -15,7 +15,7 @@ void TermIndex::FindInflections(const HashedName& stem, TermIds* terms) const {
 
 size_t TermIndex::MemoryUsage() const {
   const size_t ids = alphabetical_.size() * 3 / 2 + first_of_stem_.capacity() +
-                     next_of_same_stem_.capacity() + texts_.size() + text_starts_.capacity();
+                     next_of_same_stem_.capacity() + texts_.size() / 2 + text_starts_.capacity();
   return sizeof(*this) + terms_.MemoryUsage() + stems_.MemoryUsage() + ids * sizeof(TermId) +
          postings_.size() * sizeof(decltype(postings_)::value_type) + posting_bytes_;
 }

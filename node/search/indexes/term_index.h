@@ -24,7 +24,7 @@ namespace slotmesh::node::search {
 using TermId = uint32_t;
 using TermIds = absl::InlinedVector<TermId, 4>;
 // In a document's text, it separates the values of a JSON array.
-inline constexpr TermId kNoTerm = UINT32_MAX;
+inline constexpr TermId kNoTerm = (1 << 28) - 1;
 
 class TermIndex {
  public:
@@ -36,12 +36,19 @@ class TermIndex {
 
     const NameList* names;
   };
+  // A document's terms in order. A term takes one unit, or two from kLongTerm on.
   struct Text {
-    auto begin() const { return first; }
-    auto end() const { return first + size; }
+    static constexpr TermId kLongTerm = 0xf000;
 
-    std::deque<TermId>::const_iterator first;
-    uint32_t size;
+    // REQUIRES: units > 0.
+    TermId Take() {
+      const TermId first = *next++;
+      units -= first < kLongTerm ? 1 : 2;
+      return first < kLongTerm ? first : (first - kLongTerm) << 16 | *next++;
+    }
+
+    std::deque<uint16_t>::const_iterator next;
+    uint32_t units;
   };
 
   TermIndex() = default;
@@ -64,7 +71,10 @@ class TermIndex {
   // `stemmer` is null if the field has no stems.
   TermId FindOrAdd(const HashedName& term, Stemmer* stemmer);
   void AddOccurrence(TermId term, LocalId doc);
-  void AppendToText(TermId term) { texts_.push_back(term); }
+  void AppendToText(TermId term) {
+    if (term >= Text::kLongTerm) texts_.push_back(Text::kLongTerm + (term >> 16));
+    texts_.push_back(static_cast<uint16_t>(term));
+  }
   // A TEXT field needs this after each document of the segment.
   void EndText() { text_starts_.push_back(texts_.size()); }
 
@@ -84,7 +94,7 @@ class TermIndex {
   std::vector<TermId> first_of_stem_;
   std::vector<TermId> next_of_same_stem_;  // By term. kNoTerm ends the list.
 
-  std::deque<TermId> texts_;
+  std::deque<uint16_t> texts_;
   std::vector<uint32_t> text_starts_ = {0};
 };
 

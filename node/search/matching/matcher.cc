@@ -42,7 +42,7 @@ Task Matcher::ApplyScope() {
     if (segment == nullptr) continue;
     Bitmap& own = docs.segment(number);
     segment->live().ForEach([&](LocalId doc) {
-      if (has_all_slots || scope_.slots->Contains(segment->InfoOf(doc).slot)) own.Add(doc);
+      if (has_all_slots || scope_.slots->Contains(segment->SlotOf(doc))) own.Add(doc);
     });
     co_await slices_.Spend(4 * segment->live_count());
   }

@@ -106,6 +106,14 @@ TEST_F(MatcherTest, APhraseSkipsStopWordsAndStaysInOneValue) {
   EXPECT_EQ(Keys(Near({Word("red"), Word("red")}, 0, false)), "d");
 }
 
+TEST_F(MatcherTest, APhraseIsFoundAmongVeryManyDistinctWords) {
+  std::string body;
+  for (int i = 0; i < 70'000; ++i) body += StrCat(" w", i);
+  Put("a", StrCat("{\"body\":\"", body, "\"}"));
+  EXPECT_EQ(Keys(Near({Word("w69998"), Word("w69999")}, 0, true)), "a");
+  EXPECT_EQ(Keys(Near({Word("w65535"), Word("w0")}, 1, true)), "");
+}
+
 TEST_F(MatcherTest, ADocumentLeavesWhenItExpiresOrNoLongerFits) {
   Put("a", R"({"price":1})", 0, 200);
   Put("a", R"({"price":1})", 0, 300);

@@ -70,7 +70,8 @@ double SegmentScorer::HighestFrequency(const Segment& segment, LocalId doc) cons
     const Field& field = definition_.fields[id];
     if (field.type != FieldType::kText) continue;
     const TermIndex& index = *segment.field(id).terms;
-    for (const TermId term : index.TextOf(doc)) {
+    for (TermIndex::Text text = index.TextOf(doc); text.units > 0;) {
+      const TermId term = text.Take();
       if (term == kNoTerm) continue;
       highest = std::max(highest, frequencies[ToAbsl(index.terms().names()[term])] += field.weight);
     }

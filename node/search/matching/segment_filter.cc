@@ -27,11 +27,12 @@ Iterator AddSome(Iterator next, Iterator end, Bitmap* docs) {
 }
 
 bool FeedSome(FieldId field, TermIndex::Text* text, Proximity& proximity) {
-  const TermIndex::Text part = {text->first, std::min<uint32_t>(text->size, kItemsPerStep)};
-  *text = {part.end(), text->size - part.size};
-  return std::any_of(part.begin(), part.end(), [&](TermId term) {
-    return proximity.Completes(Proximity::TokenOf(field, term));
-  });
+  TermIndex::Text rest = *text;
+  for (int i = 0; i < kItemsPerStep && rest.units > 0; ++i) {
+    if (proximity.Completes(Proximity::TokenOf(field, rest.Take()))) return true;
+  }
+  *text = rest;
+  return false;
 }
 
 }  // namespace
@@ -114,8 +115,8 @@ Task SegmentFilter::KeepNear(const PlanNode& node, Bitmap* matches) {
     for (const FieldId field : fields) {
       if (is_phrase || field == *fields.begin()) proximity.Reset();
       TermIndex::Text text = segment_.field(field).terms->TextOf(doc);
-      while (text.size > 0 && !matches->Contains(doc)) {
-        co_await slices_.Spend(50 + node.children.size() * text.size);
+      while (text.units > 0 && !matches->Contains(doc)) {
+        co_await slices_.Spend(50 + node.children.size() * text.units);
         if (FeedSome(field, &text, proximity)) matches->Add(doc);
       }
     }

@@ -53,7 +53,7 @@ Task FindTerms(Slices& slices, const TermIndex& index, const TermGroup& group, T
 
 Task AddDocuments(Slices& slices, const Segment& segment, const TermGroup& group, Bitmap* docs) {
   return VisitPostings(slices, segment, group, [docs](FieldId, absl::Span<const LocalId> postings) {
-    for (const LocalId doc : postings) docs->Add(doc);
+    docs->AddAll(postings);
   });
 }
 
