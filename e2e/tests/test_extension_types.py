@@ -23,6 +23,7 @@ TYPES = {
 }
 KEYS = [f"{{t}}{name}" for name in TYPES]
 BIG_KEYS = ["{t}big filter", "{t}big document"]
+DUMP_DIGEST = "return redis.sha1hex(redis.call('DUMP', KEYS[1]))"
 SLOT = hash_slot("t")
 
 
@@ -42,7 +43,7 @@ def fill(client):
         client.call(*request(line, key))
     change(client, range(1, 100))
     # One allocation, which is larger than what a snapshot saves in one step.
-    client.call("BF.INSERT", BIG_KEYS[0], "CAPACITY", 15_000_000, "ITEMS", *range(100))
+    client.call("BF.INSERT", BIG_KEYS[0], "CAPACITY", 7_000_000, "ITEMS", *range(100))
     client.call("JSON.SET", BIG_KEYS[1], "$", json.dumps([{"n": n} for n in range(50_000)]))
 
 
@@ -143,19 +144,20 @@ class ExtensionTypesTest(BackupTest):
     def test_a_whole_database_counts_limits_and_moves_them(self):
         cluster = self.second_cluster(3)
         owner, entry, target = cluster.nodes
-        cluster.create_database(1, owner, "--maxmemory", "40mb")
+        cluster.create_database(1, owner, "--maxmemory", "20mb")
         client = self.enterContext(entry.connect_single(1))
         fill(client)
         with self.assertRaisesRegex(RespError, "OOM .* the database's limit"):
-            client.call("BF.RESERVE", "second", 0.01, 20_000_000)
+            client.call("BF.RESERVE", "second", 0.01, 10_000_000)
         biggest = self.json("keys", "--big", "--exact", node=entry)["keys"][:2]
         self.assertEqual([(key["name"], key["type"]) for key in biggest],
                          [(BIG_KEYS[0], "MBbloom--"), (BIG_KEYS[1], "ReJSON-RL")])
-        before = [client.call("DUMP", key) for key in KEYS + BIG_KEYS]
+        before = [client.call("EVAL", DUMP_DIGEST, 1, key) for key in KEYS + BIG_KEYS]
         cluster.move_database(1, target)
-        self.assertEqual([client.call("DUMP", key) for key in KEYS + BIG_KEYS], before)
+        after = [client.call("EVAL", DUMP_DIGEST, 1, key) for key in KEYS + BIG_KEYS]
+        self.assertEqual(after, before)
         client.call("DEL", BIG_KEYS[0])
-        self.assertEqual(client.call("BF.RESERVE", "second", 0.01, 20_000_000), "OK")
+        self.assertEqual(client.call("BF.RESERVE", "second", 0.01, 10_000_000), "OK")
 
     def test_writes_reach_those_who_track_watch_or_subscribe(self):
         node = self.standalone()
@@ -175,7 +177,7 @@ class ExtensionTypesTest(BackupTest):
     def test_eviction_makes_room_for_a_filter_that_can_fit(self):
         node = self.standalone({"maxmemory": "40mb"})
         client = self.filled(node)
-        reserve = ("BF.RESERVE", "second", 0.01, 18_000_000)
+        reserve = ("BF.RESERVE", "second", 0.01, 23_000_000)
         self.assertRegex(str(client.try_call(*reserve)), "OOM .* 'maxmemory'")
         client.call("PEXPIRE", BIG_KEYS[0], 1_000_000)
         client.call("CONFIG", "SET", "maxmemory-policy", "volatile-lru")
