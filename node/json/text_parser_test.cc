@@ -63,6 +63,13 @@ TEST(JsonText, AnErrorNamesItsCauseAndPlace) {
   EXPECT_TRUE(PieceParser().Add("[" + deepest + "]", /*is_last=*/true));
 }
 
+TEST(JsonText, ALongStringIsWrittenInParts) {
+  TextWriter writer;
+  std::vector<uint32_t> trail;
+  EXPECT_FALSE(writer.WritePart(Value::OfString(std::string(100'000, 'x')).view(), 4096, &trail));
+  EXPECT_EQ(writer.text().size(), 4097);
+}
+
 TEST(JsonText, AWriterStopsAtItsLimit) {
   TextWriter writer({.indent = "0123456789"}, /*size_max=*/20);
   writer.Write(Parsed("[[[[1,2,3,4,5,6,7,8,9]]]]").view());

@@ -1,5 +1,6 @@
 #include "node/json/text_writer.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "node/json/number_text.h"
@@ -35,7 +36,7 @@ void TextWriter::WriteColon() {
 
 void TextWriter::BeginMember(std::string_view name) {
   BeginElement();
-  WriteEscaped(name);
+  WriteQuoted(name);
   WriteColon();
 }
 
@@ -50,7 +51,6 @@ void TextWriter::WriteEscaped(std::string_view text) {
   constexpr std::string_view kNamed = "\"\\\b\f\n\r\t";
   constexpr std::string_view kNames = "\"\\bfnrt";
   constexpr std::string_view kHex = "0123456789abcdef";
-  out_.Append('"');
   for (;;) {
     const size_t plain = PlainPrefix(text);
     out_.Append(text.substr(0, plain));
@@ -65,12 +65,17 @@ void TextWriter::WriteEscaped(std::string_view text) {
       out_.Append(kHex[c % 0x10]);
     }
   }
+}
+
+void TextWriter::WriteQuoted(std::string_view text) {
+  out_.Append('"');
+  WriteEscaped(text);
   out_.Append('"');
 }
 
 void TextWriter::WriteString(View string) {
   const std::string_view text = string.string();
-  if (string.tag() == Tag::kString) return WriteEscaped(text);
+  if (string.tag() == Tag::kString) return WriteQuoted(text);
   char* const out = out_.Reserve(text.size() + 2);
   out_.Advance(text.size() + 2);
   out[0] = out[text.size() + 1] = '"';
@@ -102,8 +107,25 @@ void TextWriter::Write(View value) {
   Close(is_object ? '}' : ']');
 }
 
-// A part ends only before a comma, so the next writer needs nothing but the trail.
+// The last number of the trail is the offset in the text.
+bool TextWriter::WriteStringPart(std::string_view text, size_t bytes,
+                                 std::vector<uint32_t>* trail) {
+  if (trail->size() == depth_) {
+    trail->push_back(0);
+    out_.Append('"');
+  }
+  const std::string_view piece = text.substr(trail->back(), std::max(bytes, kPackedBytesMax));
+  WriteEscaped(piece);
+  trail->back() += piece.size();
+  if (trail->back() < text.size()) return false;
+  trail->pop_back();
+  out_.Append('"');
+  return true;
+}
+
+// A part ends in a long string or before a comma, so the next writer needs nothing but the trail.
 bool TextWriter::WritePart(View value, size_t bytes, std::vector<uint32_t>* trail) {
+  if (value.tag() == Tag::kString) return WriteStringPart(value.string(), bytes, trail);
   if (!value.is_branch()) {
     Write(value);
     return true;

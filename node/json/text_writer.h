@@ -43,6 +43,8 @@ class TextWriter {
 
  private:
   void WriteString(View string);
+  bool WriteStringPart(std::string_view text, size_t bytes, std::vector<uint32_t>* trail);
+  void WriteQuoted(std::string_view text);
   void WriteEscaped(std::string_view text);
   void WriteColon();
   void BeginChild(const Child& child, bool is_member);
