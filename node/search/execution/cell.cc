@@ -72,7 +72,8 @@ bool TakeCell(std::string_view* bytes, Cell* cell) {
   bytes->remove_prefix(1);
   switch (type) {
     case Cell::Type::kNull:
-      *cell = {};
+    case Cell::Type::kJsonNull:
+      *cell = {type};
       return true;
     case Cell::Type::kNumber:
       if (bytes->size() < sizeof(double)) return false;
@@ -111,12 +112,6 @@ void AppendRank(std::string* out, ConstRow row, absl::Span<const SortKey> keys) 
     for (char& byte : absl::MakeSpan(*out).subspan(start)) byte = static_cast<char>(~byte);
   }
   AppendOrderedText(out, row[kKeyColumn].text);
-}
-
-int64_t CostOf(ConstRow row) {
-  size_t nanos = 200;
-  for (const Cell& cell : row) nanos += 20 + cell.text.size();
-  return static_cast<int64_t>(nanos);
 }
 
 }  // namespace slotmesh::node::search

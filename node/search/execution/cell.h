@@ -19,14 +19,20 @@
 namespace slotmesh::node::search {
 
 struct Cell {
-  enum class Type : uint8_t { kNumber = 0, kText = 1, kList = 2, kNull = 3 };
+  enum class Type : uint8_t {
+    kNumber = 0,
+    kText = 1,
+    kList = 2,
+    kNull = 3,
+    kJsonNull = 4,  // Only for replies, which show it although they omit a missing field.
+  };
 
   static Cell Number(double number) { return {Type::kNumber, number}; }
   static Cell Count(uint64_t count) { return Number(static_cast<double>(count)); }
   static Cell Text(std::string_view text) { return {Type::kText, 0, text}; }
   static Cell List(std::string_view encoded_cells) { return {Type::kList, 0, encoded_cells}; }
 
-  bool is_null() const { return type == Type::kNull; }
+  bool is_null() const { return type >= Type::kNull; }
   bool is_number() const { return type == Type::kNumber; }
   bool is_list() const { return type == Type::kList; }
 
@@ -46,8 +52,8 @@ std::optional<uint64_t> ToCount(const Cell& cell);
 using NumberDigits = std::array<char, kDoubleTextMax>;
 std::string_view ToText(const Cell& cell, NumberDigits& digits);
 
-// Bits that compare as the numbers do. The addition turns -0 into 0.
 inline constexpr uint64_t kSignBit = uint64_t{1} << 63;
+// Bits that compare as the numbers do. The addition turns -0 into 0.
 inline uint64_t OrderedBits(double number) {
   const auto bits = std::bit_cast<uint64_t>(number + 0.0);
   return (bits & kSignBit) != 0 ? ~bits : bits | kSignBit;
@@ -71,7 +77,11 @@ void ForEachElement(const Cell& cell, const Visit& visit) {
 void AppendRank(std::string* out, ConstRow row, absl::Span<const SortKey> keys);
 
 // The estimated nanoseconds for reading or copying the row.
-int64_t CostOf(ConstRow row);
+inline int64_t CostOf(ConstRow row) {
+  size_t nanos = 200;
+  for (const Cell& cell : row) nanos += 20 + cell.text.size();
+  return static_cast<int64_t>(nanos);
+}
 
 }  // namespace slotmesh::node::search
 

@@ -14,8 +14,8 @@ void ExactSum::Add(double term) {
     if (lost != 0) parts_[kept++] = lost;
     term = sum;
   }
-  parts_.resize(std::isfinite(term) ? kept : 0);
-  parts_.push_back(term);
+  parts_.resize(std::isfinite(term) ? kept + 1 : 1);
+  parts_.back() = term;
 }
 
 double ExactSum::Rounded() const {

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "node/data/hash.h"
 #include "node/search/execution/shard_result.h"
 
 namespace slotmesh::node::search {
@@ -14,7 +15,8 @@ constexpr int64_t kShareNanos = 200;
 Grouper::Grouper(const GroupStep& step, Workspace& workspace)
     : step_(step),
       workspace_(workspace),
-      groups_(*workspace.of_job.New<Groups>(&workspace.of_job)) {}
+      groups_(*workspace.of_job.New<Groups>(&workspace.of_job)),
+      recent_(kRecentGroups) {}
 
 void Grouper::Add(ConstRow row, Budget& budget) {
   values_.clear();
@@ -90,14 +92,21 @@ bool Grouper::AddRecord(const Record& record) {
 }
 
 Grouper::Group& Grouper::GroupOf(std::string_view values) {
-  const auto at = groups_.lower_bound(values);
-  if (at != groups_.end() && at->first == values) return at->second;
-  Group& group = groups_.try_emplace(at, workspace_.of_job.Copy(values))->second;
+  Groups::value_type*& recent = recent_[HashBytes(values, /*seed=*/0) % kRecentGroups];
+  if (recent == nullptr || recent->first != values) recent = &FindOrAdd(values);
+  return recent->second;
+}
+
+Grouper::Groups::value_type& Grouper::FindOrAdd(std::string_view values) {
+  auto at = groups_.lower_bound(values);
+  if (at != groups_.end() && at->first == values) return *at;
+  at = groups_.try_emplace(at, workspace_.of_job.Copy(values));
+  Group& group = at->second;
   workspace_.error.CheckLimit(groups_.size(), kRowsMax, "groups");
   group.reserve(step_.reducers.size());
   for (const Reducer& reducer : step_.reducers)
     group.push_back(Accumulator::New(reducer, workspace_));
-  return group;
+  return *at;
 }
 
 void Grouper::DropFirstGroup() {

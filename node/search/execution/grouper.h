@@ -35,14 +35,18 @@ class Grouper final : public Collector {
   using Group = std::pmr::vector<Accumulator*>;
   using Groups = std::pmr::map<std::string_view, Group>;
 
+  static constexpr size_t kRecentGroups = 1024;
+
   Group& GroupOf(std::string_view values);
+  Groups::value_type& FindOrAdd(std::string_view values);
   // Adds the row to each group that starts with `values_`, which has the inputs before this one.
   void AddFrom(size_t input, ConstRow row, Budget& budget);
   void DropFirstGroup();
 
   const GroupStep& step_;
   Workspace& workspace_;
-  Groups& groups_;  // In the job's arena.
+  Groups& groups_;                           // In the job's arena.
+  std::vector<Groups::value_type*> recent_;  // By hash. Most rows need no walk of the tree.
   std::string values_;
   size_t groups_of_row_ = 0;
   Group* open_ = nullptr;  // The group whose records are being read or written.

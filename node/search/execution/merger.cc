@@ -117,7 +117,10 @@ class Merger::State {
       --total_;
       return;
     }
-    // Many properties may show one large cell, so the check precedes the copies.
+    if (sink_ == nullptr)
+      error().CheckLimit(++reply_rows_, request_.reply_rows_max,
+                         "rows for search-max-aggregate-results");
+    // Many columns may borrow one large text, so the check precedes the copies.
     size_t bytes = reply.buffer().end_position() - *reply_start_;
     for (const Cell& cell : row) bytes += cell.text.size();
     error().CheckLimit(bytes, kResultBytesMax, "bytes in the result");
@@ -141,6 +144,7 @@ class Merger::State {
   uint64_t total_ = 0;  // The matches or the last groups, without the rows that filters dropped.
   std::optional<uint64_t> reply_start_;
   std::optional<RowReply> rows_;
+  uint64_t reply_rows_ = 0;
 };
 
 Merger::Merger(const Request& request, std::vector<ShardResult> results)

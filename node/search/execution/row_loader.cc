@@ -1,13 +1,11 @@
 #include "node/search/execution/row_loader.h"
 
 #include <algorithm>
-#include <optional>
 
 #include "node/json/document.h"
 #include "node/json/limits.h"
 #include "node/json/select.h"
 #include "node/json/text_writer.h"
-#include "node/search/text/words.h"
 #include "node/types/hash.h"
 
 namespace slotmesh::node::search {
@@ -17,10 +15,12 @@ const json::Value& RootOf(const Entry& entry) {
   return static_cast<const json::Document*>(entry.object())->root;
 }
 
-Cell TextOfJson(json::View value, RowArena& arena) {
+Cell CellOfJson(json::View value, Column::Source source, RowArena& arena) {
   if (value.is_string()) return Cell::Text(value.string());
   if (value.is_boolean()) return Cell::Text(value.boolean() ? "1" : "0");
-  if (value.kind() == json::Kind::kNull) return {};
+  if (value.is_number() && source == Column::Source::kValue) return Cell::Number(value.number());
+  if (value.kind() == json::Kind::kNull)
+    return {source == Column::Source::kText ? Cell::Type::kJsonNull : Cell::Type::kNull};
   json::TextWriter writer({}, kResultBytesMax);
   writer.Write(value);
   std::string_view text = writer.text();
@@ -53,8 +53,7 @@ bool RowLoader::Load(const Entry* entry, UnixMillis now, Row row, Budget& budget
   for (const Target& target : targets_) {
     if (!workspace_.error.ok()) break;
     const Column& column = request_.columns[target.id];
-    row[target.id] = Converted(
-        on_json ? FromJson(*entry, target, budget) : FromHash(*entry, now, column), column.source);
+    row[target.id] = on_json ? FromJson(*entry, target, budget) : FromHash(*entry, now, column);
   }
   return true;
 }
@@ -80,27 +79,16 @@ Cell RowLoader::FromHash(const Entry& entry, UnixMillis now, const Column& colum
 Cell RowLoader::FromJson(const Entry& entry, const Target& target, Budget& budget) {
   constexpr int64_t kStepNanos = 5;
   if (target.path == nullptr) return {};
-  const bool keeps_numbers = request_.columns[target.id].source == Column::Source::kValue;
   const int64_t before = path_steps_;
   Cell cell;
-  workspace_.error.Update(json::Select(RootOf(entry).view(), target.path->query(), &path_steps_,
-                                       [&](json::View value, json::Location) {
-                                         cell = keeps_numbers && value.is_number()
-                                                    ? Cell::Number(value.number())
-                                                    : TextOfJson(value, workspace_.of_row);
-                                         return false;
-                                       }));
+  workspace_.error.Update(json::Select(
+      RootOf(entry).view(), target.path->query(), &path_steps_,
+      [&](json::View value, json::Location) {
+        cell = CellOfJson(value, request_.columns[target.id].source, workspace_.of_row);
+        return false;
+      }));
   budget.Spend(kStepNanos * (before - path_steps_ + std::ssize(cell.text)));
   return cell;
-}
-
-Cell RowLoader::Converted(const Cell& text, Column::Source source) {
-  if (text.is_null()) return text;
-  if (source == Column::Source::kFoldedText)
-    return Cell::Text(workspace_.of_row.Copy(FoldCase(text.text)));
-  if (source != Column::Source::kNumber) return text;
-  const std::optional<double> number = ToNumber(text);
-  return number ? Cell::Number(*number) : Cell();
 }
 
 }  // namespace slotmesh::node::search

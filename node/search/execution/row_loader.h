@@ -34,7 +34,6 @@ class RowLoader {
 
   Cell FromHash(const Entry& entry, UnixMillis now, const Column& column);
   Cell FromJson(const Entry& entry, const Target& target, Budget& budget);
-  Cell Converted(const Cell& text, Column::Source source);
 
   const Request& request_;
   Workspace& workspace_;

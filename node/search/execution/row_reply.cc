@@ -36,7 +36,7 @@ template <typename Visit>
 void RowReply::ForEachProperty(ConstRow row, const Visit& visit) const {
   for (const auto& [name, column] : request_.shown) {
     const bool is_computed = request_.columns[column].source == Column::Source::kComputed;
-    if (is_computed || !row[column].is_null()) visit(name, row[column]);
+    if (is_computed || row[column].type != Cell::Type::kNull) visit(name, row[column]);
   }
   if (!request_.all_fields) return;
   Cell name;

@@ -21,6 +21,16 @@ const SortStep* SortOfShards(const Request& request) {
                                : std::get_if<SortStep>(&request.steps[request.merge_step]);
 }
 
+Cell CellOfHit(const Hit& hit, const Column& column, const Index& index) {
+  if (column.source == Column::Source::kKey) return Cell::Text(hit.key);
+  if (column.source == Column::Source::kSortText) {
+    const std::optional<std::string_view> text = index.SortTextOf(hit.doc, column.index);
+    return text ? Cell::Text(*text) : Cell();
+  }
+  const double number = NumberOfHit(hit, column, index);
+  return std::isnan(number) ? Cell() : Cell::Number(number);
+}
+
 bool OnlyCounts(const Request& request) {
   const SortStep* const sort = SortOfShards(request);
   return request.kind == RequestKind::kInfo ||
@@ -124,12 +134,8 @@ class ShardJob::State {
   Row row() { return absl::MakeSpan(cells_); }
 
   void StartRow(const Hit& hit) {
-    for (size_t i = 0; i < cells_.size(); ++i) {
-      const Column& column = request_.columns[i];
-      const double number = NumberOfHit(hit, column, index_);
-      cells_[i] = std::isnan(number) ? Cell() : Cell::Number(number);
-      if (column.source == Column::Source::kKey) cells_[i] = Cell::Text(hit.key);
-    }
+    Cell* cell = cells_.data();
+    for (const Column& column : request_.columns) *cell++ = CellOfHit(hit, column, index_);
   }
 
   void EndRow(Budget& budget) {

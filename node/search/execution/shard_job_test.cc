@@ -16,7 +16,8 @@ TEST(ShardJob, LoadsOnlyTheDocumentsOfTheReply) {
   TestShards shards(1, false);
   shards.PutRandom(1, 100);
   shards.Ask("SEARCH * NOCONTENT SORTBY n");
-  shards.Ask("SEARCH * SORTBY t LIMIT 0 0");
+  shards.Ask("SEARCH * SORTBY g LIMIT 0 0");
+  shards.Ask("AGGREGATE * GROUPBY 1 @t REDUCE SUM 1 n");
   EXPECT_EQ(shards.loads(), 0U);
   shards.Ask("SEARCH * SORTBY n LIMIT 50 3");
   shards.Ask("AGGREGATE * LOAD * FILTER @n>0 LIMIT 0 2");

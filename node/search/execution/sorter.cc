@@ -7,7 +7,7 @@
 namespace slotmesh::node::search {
 
 void Sorter::Add(ConstRow row, Budget&) {
-  if (step_.end == 0) return;
+  if (step_.end == 0 || IsBeyondBound(row)) return;
   encoded_.clear();
   AppendRank(&encoded_, row, step_.keys);
   if (top_.full() && top_.worst().rank() <= encoded_) return;
@@ -28,11 +28,24 @@ void Sorter::Add(ConstRow row, Budget&) {
   encoded_.copy(packed.bytes, encoded_.size());
   top_.Add(packed);
   workspace_.error.CheckLimit(top_.size(), kRowsMax, "rows");
+  if (!top_.full() || step_.keys.empty()) return;
+  std::string_view cells = top_.worst().cells();
+  for (ColumnId i = 0; i <= step_.keys[0].column; ++i) CHECK(TakeCell(&cells, &bound_));
+}
+
+bool Sorter::IsBeyondBound(ConstRow row) const {
+  if (bound_.is_null()) return false;
+  const SortKey& key = step_.keys[0];
+  const Cell& cell = row[key.column];
+  if (cell.type != bound_.type) return cell.type > bound_.type;
+  const Cell& low = key.descending ? cell : bound_;
+  const Cell& high = key.descending ? bound_ : cell;
+  return cell.is_number() ? low.number < high.number : low.text < high.text;
 }
 
 bool Sorter::Drain(Row row, Budget& budget, absl::FunctionRef<void()> visit) {
   return top_.Drain(budget, [&](const Packed& packed) {
-    std::string_view cells(packed.bytes + packed.rank_size, packed.capacity - packed.rank_size);
+    std::string_view cells = packed.cells();
     CHECK(TakeRow(&cells, row));
     visit();
   });

@@ -23,6 +23,7 @@ class Sorter final : public Collector {
  private:
   // The row's rank, followed by its cells.
   struct Packed {
+    std::string_view cells() const { return {bytes + rank_size, capacity - rank_size}; }
     std::string_view rank() const { return {bytes, rank_size}; }
     bool operator<(const Packed& other) const { return rank() < other.rank(); }
 
@@ -31,9 +32,13 @@ class Sorter final : public Collector {
     size_t capacity = 0;
   };
 
+  // True if the first key alone puts the row behind all kept ones.
+  bool IsBeyondBound(ConstRow row) const;
+
   const SortStep& step_;
   Workspace& workspace_;
   TopHeap<Packed> top_;
+  Cell bound_;  // The first key of the worst row, once the heap is full.
   std::string encoded_;
 };
 

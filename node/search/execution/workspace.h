@@ -20,6 +20,7 @@ class RowArena final : public std::pmr::memory_resource {
   explicit RowArena(FirstError& error) : error_(error) {}
 
   std::string_view Copy(std::string_view text) {
+    if (text.empty()) return "";
     char* const copy = static_cast<char*>(allocate(text.size(), 1));
     return {copy, text.copy(copy, text.size())};
   }
@@ -29,7 +30,7 @@ class RowArena final : public std::pmr::memory_resource {
     return new (allocate(sizeof(T), alignof(T))) T(std::forward<Arguments>(arguments)...);
   }
   void Clear() {
-    blocks_.release();
+    if (bytes_ > 0) blocks_.release();
     bytes_ = 0;
   }
 

@@ -28,18 +28,17 @@ struct Column {
     kComputed,
     // The index has these.
     kKey,
+    kSortText,  // `index` is a FieldId.
     kScore,
     kDistance,       // `index` is a position in Query::vectors.
     kIndexedNumber,  // `index` is a FieldId.
     // The document has these.
     kText,
-    kValue,  // Like kText, but a JSON number is a number.
-    kFoldedText,
-    kNumber,
+    kValue,      // Like kText, but a JSON number is a number.
     kAllFields,  // A list of names and values.
   };
 
-  bool is_number_of_index() const { return source > Source::kKey && !is_in_document(); }
+  bool is_number_of_index() const { return source >= Source::kScore && !is_in_document(); }
   bool is_in_document() const { return source >= Source::kText; }
 
   Source source = Source::kComputed;
@@ -125,6 +124,7 @@ struct Request {
   std::optional<ColumnId> all_fields;   // The reply adds the fields whose names `shown` lacks.
   std::optional<ColumnId> shown_score;  // WITHSCORES.
   bool no_content = false;
+  uint64_t reply_rows_max = UINT64_MAX;
 };
 
 }  // namespace slotmesh::node::search

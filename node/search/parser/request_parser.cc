@@ -37,6 +37,7 @@ class RequestParser {
     if (is_search) {
       BuildSearch(builder);
     } else {
+      request_.reply_rows_max = settings_.aggregate_results_max;
       if (with_scores_) builder.Show("__score", builder.AddColumn({Column::Source::kScore}));
       BuildSteps(steps_, options_.parameters, builder, error_);
     }

@@ -45,9 +45,7 @@ ColumnId StepBuilder::AddValue(std::string_view name) {
   const std::optional<FieldId> id = FindField(definition_, name);
   if (!id || definition_.fields[*id].type != FieldType::kNumeric)
     return AddStored(name, Column::Source::kValue);
-  const Field& field = definition_.fields[*id];
-  if (!field.no_index) return AddColumn({Column::Source::kIndexedNumber, *id});
-  return AddColumn({.source = Column::Source::kNumber, .identifier = field.identifier});
+  return AddColumn({Column::Source::kIndexedNumber, *id});
 }
 
 ColumnId StepBuilder::AddSortable(std::string_view name) {
@@ -57,8 +55,8 @@ ColumnId StepBuilder::AddSortable(std::string_view name) {
     return kKeyColumn;
   }
   const Field& field = definition_.fields[*id];
-  if (!field.sortable || field.unnormalized) return AddValue(name);
-  return AddColumn({.source = Column::Source::kFoldedText, .identifier = field.identifier});
+  const bool has_texts = field.type == FieldType::kText || field.type == FieldType::kTag;
+  return field.sortable && has_texts ? AddColumn({Column::Source::kSortText, *id}) : AddValue(name);
 }
 
 void StepBuilder::Show(std::string_view name, ColumnId column) {
