@@ -19,7 +19,8 @@ from harness.waits import wait_until
 
 _SHARDS = 3
 _ANSWERS_MIN = 10_000
-_PAUSE_SECONDS = 0.01
+_RECONNECT_SECONDS = 0.05
+_PAUSE_SECONDS = 0.001
 
 
 def _primaries(cluster: Cluster) -> list[Node]:
@@ -66,7 +67,7 @@ def _disturb(cluster: Cluster) -> None:
 
 def _ask(node: Node, documents: int, outcomes: list[str], done: threading.Event) -> None:
     tags = itertools.cycle(range(TAGS))
-    while not done.wait(_PAUSE_SECONDS):
+    while not done.wait(_RECONNECT_SECONDS):
         # A killed node refuses connections.
         with contextlib.suppress(ConnectionError), node.connect() as connection:
             while not done.wait(_PAUSE_SECONDS):
@@ -89,7 +90,8 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
         askers = [pool.submit(_ask, node, options.keys, outcomes, done) for node in cluster.nodes]
         rounds, begin = 0, time.monotonic()
         try:
-            while len(outcomes) < _ANSWERS_MIN and not any(asker.done() for asker in askers):
+            while (outcomes.count("right") + outcomes.count("wrong") < _ANSWERS_MIN
+                   and not any(asker.done() for asker in askers)):
                 _disturb(cluster)
                 rounds += 1
         finally:

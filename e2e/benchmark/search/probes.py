@@ -32,7 +32,7 @@ def standalone(settings: Settings, folder: str, options: Mapping[str, object]) -
 
 def index_figure(node: Node, name: str) -> int:
     info = node.call("FT.INFO", INDEX)
-    return int(info[info.index(name.encode()) + 1])
+    return int(info[info.index(name if name in info else name.encode()) + 1])
 
 
 def settled_cpu_seconds(node: Node) -> float:
