@@ -14,6 +14,7 @@ namespace slotmesh::node {
 namespace {
 
 bool IsServersWord(std::string_view word) {
+  if (EqualsIgnoreCase(word, "search")) return false;  // A module may replace the built-in search.
   return EqualsIgnoreCase(word, "all") || EqualsIgnoreCase(word, "default") ||
          std::any_of(InfoSections().begin(), InfoSections().end(), [&](const InfoSection& section) {
            return EqualsIgnoreCase(section.name, word);
