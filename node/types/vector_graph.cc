@@ -24,6 +24,15 @@ constexpr size_t kVectorsAhead = 4;
 // The table of a graph up to this size stays in the cache.
 constexpr size_t kCachedNodesMax = 8192;
 
+// Asks for every second of a node's first cache lines. Processors tend to fetch lines in pairs.
+void PrefetchStart(const VectorNode& node, size_t vector_bytes) {
+  constexpr size_t kPair = 128;
+  const char* const start = reinterpret_cast<const char*>(&node);
+  Prefetch(start);
+  if (vector_bytes >= kPair) Prefetch(start + kPair);
+  if (vector_bytes >= 2 * kPair) Prefetch(start + 2 * kPair);
+}
+
 }  // namespace
 
 VectorGraph::~VectorGraph() {
@@ -102,7 +111,8 @@ bool VectorGraph::Walk::Step(const Accepts* accepts) {
     count += See(number);
   }
   measured_ += count;
-  for (size_t i = 0; i < count; ++i) Prefetch(graph_.nodes_[fresh[i].number]);
+  const size_t bytes = shape.vector_bytes();
+  for (size_t i = 0; i < count; ++i) PrefetchStart(graph_.at(fresh[i].number), bytes);
   const auto prefetch = [&](size_t i) {
     if (i < count) graph_.at(fresh[i].number).Prefetch(shape);
   };
