@@ -10,6 +10,7 @@ from harness.settings import conda_folder
 def install(package: str) -> str | None:
     """Installs `package` ("name=version") unless it is there. Returns its folder of programs.
 
+    Packages that are joined by "+" share one folder.
     Returns None, after printing the cause, if micromamba is missing or fails.
     """
     folder = conda_folder(package)
@@ -24,7 +25,7 @@ def install(package: str) -> str | None:
     # The folder gets its name last, so that an interrupted installation is never used.
     unfinished = f"{folder}.{os.getpid()}"
     command = [micromamba, "create", "--yes", "--quiet", "--prefix", unfinished]
-    command += ["--override-channels", "--channel", "conda-forge", package]
+    command += ["--override-channels", "--channel", "conda-forge", *package.split("+")]
     done = subprocess.run(command, stdin=subprocess.DEVNULL, check=False)
     if done.returncode == 0 and not os.path.exists(folder):
         os.rename(unfinished, folder)

@@ -5,8 +5,13 @@ import os
 from harness.node import Node
 from harness.settings import ROOT
 
-# The built-in families of types, which MODULE LIST shows behind the loaded modules.
-BUILT_IN = ["ReJSON", "bf"]
+# The built-in families, which MODULE LIST shows behind the loaded modules.
+BUILT_IN = ["ReJSON", "bf", "search"]
+# The commands that the built-in search knows only to refuse them.
+REFUSED_SEARCH_COMMANDS = """
+    ft.add ft.config ft.cursor ft.del ft.dictadd ft.dictdel ft.dictdump ft.explain ft.explaincli
+    ft.get ft.hybrid ft.mget ft.profile ft.spellcheck ft.sugadd ft.sugdel ft.sugget ft.suglen
+    ft.syndump ft.synupdate ft.tagvals""".split()
 # Keys for the module "blobs", with the sizes of their values. Strings are streamed from 16 MiB on.
 BLOB_SIZES = {"tiny": 10, "middle": 300_000, "large": 17 << 20}
 

@@ -22,7 +22,8 @@ VALKEY_FOLDER = conda_folder(VALKEY_PACKAGE)
 REDIS_PACKAGE = "redis-server=8.8.0"
 RCLONE_PACKAGE = "rclone=1.73.3"  # The S3 server of the tests of backups.
 SEAWEED_PACKAGE = "seaweedfs=4.18"  # A second one, for the stage faults.
-REDISVL_PACKAGE = "redisvl=0.16.0"  # An application of search, for the stage deploy.
+# An application of search. The cluster client of redis-py 7.1 cannot route its FT._LIST.
+REDISVL_PACKAGE = "redisvl=0.16.0+redis-py=6.4.0"
 
 
 @dataclasses.dataclass(frozen=True)

@@ -56,6 +56,10 @@ class ClusterDifferentialTest(E2eTest):
             return list(pool.map(lambda site: action(site, *arguments), cls.sites))
 
     def test_the_generated_arguments_are_valid(self):
+        node = self.sites[0].primary
+        self.addCleanup(lambda: [node.call("FT.DROPINDEX", one) for one in node.call("FT._LIST")])
+        for index in table.INDEXES:
+            node.call("FT.CREATE", index, "PREFIX", 1, "nothing", "SCHEMA", "field", "TAG")
         cases = [
             case
             for case in cases_of(one for one in self.requests if not table.may_fail(one))

@@ -1,6 +1,7 @@
 """Search respects rights and limits, and leaves the server to the other clients."""
 
 from harness.connections import send_all
+from harness.modules import REFUSED_SEARCH_COMMANDS
 from harness.resp import RespError
 from harness.waits import wait_until
 from search_model.client import SECONDS
@@ -49,6 +50,8 @@ class GuardsTest(SearchTest):
             with self.subTest(rules):
                 user = self.user(node, rules.replace(" ", ""), rules)
                 self.assert_refused(user, "^NOPERM", "FT.SEARCH docs *")
+        self.assert_refused(self.user(node, "elsewhere", "+@all ~* db=1"), "^NOPERM",
+                            "FT.SEARCH docs *", "FT._LIST", "FT.DROPINDEX docs")
         self.assertEqual(self.count(node), 20)
         node.call("ACL", "SETUSER", "reader", "resetkeys")
         self.assert_refused(reader, "^NOPERM", "FT.SEARCH docs *")
@@ -89,9 +92,15 @@ class GuardsTest(SearchTest):
         self.assert_refused(node, "nest|deep", f"FT.SEARCH docs {nested}",
                             f"FT.AGGREGATE docs * APPLY {nested} AS x")
 
+    def test_commands_outside_the_scope_are_refused_by_name(self):
+        node = self.standalone()
+        for name in REFUSED_SEARCH_COMMANDS:
+            self.assert_refused(node, f"(?i){name} is not supported", name)
+
     def test_scripts_and_transactions_get_no_answer_from_one_shard_of_many(self):
         node = self.start(self.form(2, options=STEADY))
-        self.assert_refused(node, "transaction", "EVAL return(redis.call('FT.SEARCH','docs','*')) 0")
+        self.assert_refused(node, "transaction",
+                            "EVAL return(redis.call('FT.SEARCH','docs','*')) 0")
         with node.connect() as connection:
             replies = connection.pipeline([("MULTI",), ("FT.SEARCH", "docs", "*"), ("EXEC",)])
         self.assertRegex(repr(replies), "RespError.*transaction")

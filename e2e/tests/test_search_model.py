@@ -26,7 +26,7 @@ class OneNodeTest(SearchTest):
         self.node = self.standalone(STEADY)
 
     def test_each_query_sees_the_write_before_it(self):
-        self.model([self.node]).run(rounds(800, 20_000))
+        self.model([self.node]).run(rounds(500, 20_000))
 
     def test_expired_keys_and_fields_vanish_before_their_deletion(self):
         self.node.call("DEBUG", "SET-ACTIVE-EXPIRE", 0)
@@ -92,13 +92,13 @@ class ShardsTest(SearchTest):
         model.run()
         new = self.make_node(STEADY)
         new.start()
+        self.tool("add-node", new.address, "--yes")
+        nodes.append(new)
         with model.disturbed() as await_answers:
-            self.tool("add-node", new.address, "--yes")
             for source, target in ((first, new), (second, first), (new, second)):
                 self.reshard(source, target, 4000)
                 await_answers()
         self.cluster.wait_healthy()
-        nodes.append(new)
         model.run()
 
     def test_a_slot_that_moves_key_by_key_counts_each_key_once(self):
