@@ -33,6 +33,7 @@ class Model:
         self.client = client
         self.random = Random(f"{name} {SEED}")
         self.documents: Documents = {}
+        self._is_disturbed = False
 
     def create_indexes(self, node: Node) -> None:
         for index in INDEXES:
@@ -58,6 +59,8 @@ class Model:
 
     def _expire(self, key: str) -> None:
         self._call_and_outlive("PEXPIRE", key, 2)
+        if self._is_disturbed:  # MIGRATE sends a relative time, so it can prolong a key's life.
+            wait_until(lambda: not self.client.call("EXISTS", key), SECONDS, f"{key} has expired")
         del self.documents[key]
 
     def _remove_field(self, key: str) -> None:
@@ -122,6 +125,7 @@ class Model:
         """
         ending = threading.Event()
         answers = 0
+        self._is_disturbed = True
 
         def work() -> None:
             nonlocal answers
@@ -145,4 +149,5 @@ class Model:
             finally:
                 ending.set()
         worker.result()
+        self._is_disturbed = False
         self.client.close()

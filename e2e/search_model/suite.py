@@ -36,6 +36,13 @@ class SearchTest(BackupTest):
         model.fill(150)
         return model
 
+    def form_synced(self, shards: int, options: Options) -> list[Node]:
+        """Each shard has a replica with all acknowledged writes. The primaries come first."""
+        nodes = self.form(2 * shards, 1, {**options, "write-safety": "synced", "min-in-sync": 1})
+        for primary in nodes[:shards]:
+            primary.await_field("replication", "in_sync_copies", "2")
+        return nodes
+
     def reshard(self, source: Node, target: Node, slots: int) -> None:
         self.tool("reshard", "--from", source.address, "--to", target.address, "--slots", slots,
                   "--yes")

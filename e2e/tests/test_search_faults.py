@@ -11,7 +11,6 @@ from search_model.model import HASH_TAGS, SHORT_TIMEOUT_MS, UNAVAILABLE
 from search_model.suite import STEADY, SearchTest
 
 FAILING = {**STEADY, "cluster-node-timeout": node_timeout(2000), "appendonly": "yes"}
-SYNCED = {**FAILING, "write-safety": "synced", "min-in-sync": 1}
 
 
 class FaultTest(SearchTest):
@@ -32,7 +31,7 @@ class FailoverTest(FaultTest):
 
     @cases("with_writes", "without_writes")
     def test_answers_stay_exact_through_kills_and_hand_overs(self, load):
-        nodes = self.form(6, 1, SYNCED)
+        nodes = self.form_synced(3, FAILING)
         model = self.model(nodes)
         with model.disturbed(load == "with_writes") as await_answers:
             for primary in nodes[:rounds(1, 3)]:
@@ -45,12 +44,13 @@ class FailoverTest(FaultTest):
         self.check_at_rest(model)
 
     def test_a_replaced_primary_does_not_answer_from_its_old_documents(self):
-        stale, *others = self.form(6, 1, SYNCED)
-        model, successor = self.model(others), self.cluster.replica_of(stale)
+        stale, *others = self.form_synced(3, FAILING)
+        model, successor = self.model(self.nodes), self.cluster.replica_of(stale)
         stale.process.pause()
         self.addCleanup(stale.process.resume)
         successor.await_field("replication", "role", "master")
         self.cluster.wait_healthy(nodes=others)
+        model.client = self.client(others)
         model.fill()
         with stale.connect() as waiting:
             waiting.send("FT.SEARCH", "hash", "*", "LIMIT", 0, 0)
@@ -66,7 +66,7 @@ class FailoverTest(FaultTest):
         self.check_at_rest(model)
 
     def test_a_half_moved_slot_stays_complete_when_its_ends_fail_over(self):
-        model = self.model(self.form(6, 1, SYNCED))
+        model = self.model(self.form_synced(3, FAILING))
         slot = hash_slot(HASH_TAGS[0])
         ends = self.open_slot(slot)
         self.migrate(*ends, ends[0].call("CLUSTER", "GETKEYSINSLOT", slot, 100)[::2])
@@ -133,6 +133,8 @@ class OutageTest(FaultTest):
 
     def test_a_dead_shard_and_a_lost_majority_fail_queries_until_the_nodes_return(self):
         model, (asked, second, third) = self.model(self.nodes), self.nodes
+        for node in (second, third):
+            self.assertEqual(model.client.send(node, ("WAITAOF", 1, 0, 0)), [1, 0])
         second.kill()
         self.assert_queries_fail(asked)
         wait_until(lambda: asked.cluster_info()["cluster_slots_fail"] != "0", SECONDS,

@@ -136,7 +136,7 @@ class ShardsTest(SearchTest):
         self.assertGreater(len(scores), 50)
 
     def test_readonly_clients_get_exact_answers_from_synced_replicas(self):
-        nodes = self.form(4, 1, {**STEADY, "write-safety": "synced"})
+        nodes = self.form_synced(2, STEADY)
         self.model(nodes, after("READONLY")).run()
 
     def test_shards_reach_each_other_with_tls_and_a_password(self):
