@@ -137,6 +137,13 @@ class OutageTest(FaultTest):
             self.assertEqual(model.client.send(node, ("WAITAOF", 1, 0, 0)), [1, 0])
         second.kill()
         self.assert_queries_fail(asked)
+        keys = asked.call("DBSIZE")
+        asked.call("CONFIG", "SET", "search-timeout", 300)
+        for index in asked.call("FT._LIST"):
+            with self.assertRaisesRegex(RespError, "Timeout"):
+                asked.call("FT.DROPINDEX", index, "DD")
+        asked.call("CONFIG", "SET", "search-timeout", STEADY["search-timeout"])
+        self.assertEqual(asked.call("DBSIZE"), keys)
         wait_until(lambda: asked.cluster_info()["cluster_slots_fail"] != "0", SECONDS,
                    "the shard counts as dead")
         self.assert_queries_fail(asked)

@@ -33,8 +33,8 @@ Coordinator::Coordinator(const Site& site, Switchboard* board, ScheduledTask* ta
   Begin(words);
   const int64_t wanted_ms = request_.timeout_ms.value_or(site.engine.config.search_timeout);
   const int64_t most_ms = task == nullptr ? kUnslicedMillisMax : kTimeoutMillisMax;
-  const int64_t limit_ms =
-      wanted_ms <= 0 || options.deletes ? most_ms : std::min(wanted_ms, most_ms);
+  const bool is_deleting = order_.purpose == Purpose::kDeletion;
+  const int64_t limit_ms = wanted_ms <= 0 || is_deleting ? most_ms : std::min(wanted_ms, most_ms);
   deadline_ns_ = site.scheduler.now_ns() + limit_ms * kNanosPerMilli;
 }
 
@@ -51,7 +51,7 @@ void Coordinator::Begin(Args words) {
   order_.digest = index_->digest();
   order_.statistics.clear();
   if (board_ != nullptr && site_.holdings.Servable(everything_) != everything_.slots)
-    return BeginRound();
+    return BeginFirstRound();
   pass_ = std::make_unique<ShardPass>(ShardPass::Input{site_.engine, site_.holdings, *index_,
                                                        order_, request_, everything_, task_,
                                                        /*is_only_pass=*/true});
@@ -71,14 +71,16 @@ void Coordinator::FollowDefinition() {
   Begin(std::vector<std::string_view>(order_.words.begin(), order_.words.end()));
 }
 
-void Coordinator::BeginRound() {
+// A deletion first asks for results, so that it removes nothing while a shard is missing.
+void Coordinator::BeginFirstRound() {
+  BeginRound(NeedsStatistics(request_) ? Purpose::kStatistics : Purpose::kResults);
+}
+
+void Coordinator::BeginRound(Purpose purpose) {
+  order_.purpose = purpose;
   if (task_ == nullptr || board_ == nullptr) {
     return status_.Update(absl::FailedPreconditionError(
         "This request needs other nodes, so it cannot run in a transaction, a script or a module"));
-  }
-  if (!options_.deletes) {
-    const bool counts = order_.statistics.empty() && NeedsStatistics(request_);
-    order_.purpose = counts ? Purpose::kStatistics : Purpose::kResults;
   }
   round_ = std::make_unique<Round>(*board_, *task_, order_, everything_.slots,
                                    options_.prefers_replicas);
@@ -121,7 +123,7 @@ void Coordinator::EndPass() {
   Answer& answer = pass->answer();
   if (answer.outcome == CallOutcome::kFailed)
     return status_.Update(WireStatus("-" + answer.reason));
-  if (answer.outcome != CallOutcome::kServed) return BeginRound();
+  if (answer.outcome != CallOutcome::kServed) return BeginFirstRound();
   std::vector<ShardResult> results;
   results.push_back({std::move(answer.parts)});
   BeginMerge(std::move(results));
@@ -131,6 +133,10 @@ void Coordinator::EndRound() {
   const std::unique_ptr<Round> round = std::move(round_);
   status_ = round->coverage().status();
   if (!status_.ok()) return;
+  if (options_.deletes && order_.purpose == Purpose::kResults) {
+    deadline_ns_ = task_->now_ns() + kTimeoutMillisMax * kNanosPerMilli;
+    return BeginRound(Purpose::kDeletion);
+  }
   if (order_.purpose != Purpose::kStatistics) return BeginMerge(round->coverage().TakeResults());
   TextStatistics sum;
   for (const ShardResult& result : round->coverage().TakeResults()) {
@@ -138,7 +144,7 @@ void Coordinator::EndRound() {
       return status_.Update(absl::DataLossError(kMalformedResult));
   }
   order_.statistics = EncodeStatistics(sum);
-  BeginRound();
+  BeginRound(Purpose::kResults);
 }
 
 void Coordinator::BeginMerge(std::vector<ShardResult> results) {

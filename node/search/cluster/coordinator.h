@@ -55,7 +55,8 @@ class Coordinator {
  private:
   void Begin(Args words);
   void FollowDefinition();
-  void BeginRound();
+  void BeginFirstRound();
+  void BeginRound(Purpose purpose);
   bool Gather(Budget& budget);
   void EndPass();
   void EndRound();
