@@ -67,6 +67,13 @@ absl::Status AofLoader::Run(absl::Span<const std::string_view> words) {
     if (!taken.ok() || *taken) return taken.status();
   }
   if (engine_.registry.ResolveOriginal(words) == nullptr) {
+    // RediSearch logs the changes of its definitions under internal names.
+    if ((words[0].starts_with("_FT.") || words[0].starts_with("FT._")) &&
+        engine_.keyspace.index_records().has_listener()) {
+      if (options_.warn)
+        options_.warn(WarningOfSkippedIndexes(CommandLine({words.begin(), words.end()})));
+      return absl::OkStatus();
+    }
     return absl::InvalidArgumentError(
         StrCat("Unknown command '", words[0], "' reading the append only file"));
   }
