@@ -1,8 +1,10 @@
 """Search respects rights and limits, and leaves the server to the other clients."""
 
+from pathlib import Path
+
 from harness.connections import send_all
 from harness.modules import REFUSED_SEARCH_COMMANDS
-from harness.resp import RespError
+from harness.resp import RespError, encode
 from harness.waits import wait_until
 from search_model.client import SECONDS
 from search_model.suite import STEADY, SearchTest
@@ -117,3 +119,27 @@ class GuardsTest(SearchTest):
                 self.assertEqual(other.call("DEL", f"doc:{number}"), 1)
             self.assertEqual(other.call("GET", "query"), b"running")
         self.assertEqual(self.count(node), 1980)
+
+    def test_building_an_index_pauses_above_maxmemory(self):
+        node = self.standalone(STEADY)
+        for number in range(2000):
+            node.call("HSET", number, "text", " ".join(f"w{number}x{word}" for word in range(200)))
+        limit = int(node.info("memory")["used_memory"]) + (2 << 20)
+        node.call("CONFIG", "SET", "maxmemory", limit)
+        node.call("FT.CREATE", "docs", *SCHEMA)
+        with node.connect() as connection:
+            query = ("FT.SEARCH", "docs", "*", "TIMEOUT", 50)
+            wait_until(lambda: "fit into maxmemory" in str(connection.try_call(*query)), SECONDS,
+                       "a query names the cause")
+        self.assertLess(int(node.info("memory")["used_memory"]), 1.5 * limit)
+        node.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random")
+        self.assertIn(self.count(node), range(1, 2000))
+
+    def test_an_append_only_file_of_redisearch_loads_with_a_warning(self):
+        node = self.standalone({**STEADY, "appendonly": "yes"})
+        node.stop()
+        (file,) = Path(node.folder).glob("appendonlydir/*incr.aof")
+        file.write_bytes(encode(("_FT._CREATEIFNX", "docs", *SCHEMA)) + encode(("SET", "k", "v")))
+        node.start()
+        self.assertEqual(node.call("GET", "k"), b"v")
+        self.assertRegex(node.process.log(), "Skipped .* docs SCHEMA tag TAG.* FT.CREATE")

@@ -45,6 +45,7 @@ bool ShardPass::RunPhase(Budget& budget) {
 std::string_view ShardPass::DescribeObstacle() const {
   if (phase_ == Phase::kSecuring) return "the replicas have not acknowledged the data";
   if (phase_ != Phase::kWaiting) return "the query takes too long";
+  if (in_.index.follower().LacksMemory()) return "the index does not fit into maxmemory";
   return in_.index.follower().is_scanning() ? "the index is still being built"
                                             : "the index is busy";
 }

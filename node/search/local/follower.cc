@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/engine/memory_limit.h"
+
 namespace slotmesh::node::search {
 namespace {
 
@@ -54,6 +56,15 @@ bool Follower::IsCurrent() const {
   return !scanning_ && touched_.empty() && !index_->NextExpired(engine_.now_ms);
 }
 
+bool Follower::LacksMemory() const {
+  if (!scanning_ || engine_.memory_limit == nullptr || engine_.replication.is_replica) return false;
+  const auto exceeds = [](uint64_t used, uint64_t limit) {
+    return limit != 0 && used - used / 11 > limit;
+  };
+  return exceeds(engine_.memory_limit->counted_bytes(), engine_.config.maxmemory) ||
+         exceeds(keys().bytes(), keys().limit().maxmemory);
+}
+
 bool Follower::CatchUp(Budget& budget) {
   if (IsCurrent()) return true;
   if (std::exchange(obsolete_, false)) {
@@ -93,14 +104,16 @@ bool Follower::RemoveStale(Budget& budget) {
 
 bool Follower::ScanStale(Budget& budget) {
   if (keys().size() == 0) stale_.Clear();
+  const bool pauses = LacksMemory();
   do {
     if (scan_cursor_ == 0) {
       std::optional<slots::Slot> next = stale_.NextFrom(scan_slot_);
       if (!next) next = stale_.First();
       if (!next) return true;
       scan_slot_ = *next;
-      stale_.Remove(scan_slot_);
     }
+    if (pauses && keys().slot_size(scan_slot_) > 0) return false;
+    stale_.Remove(scan_slot_);
     scan_cursor_ = keys().Scan(scan_cursor_, scan_slot_, [&](const Entry& entry) {
       budget.Spend(kLookupNanos);
       if (entry.is_string() || !index_->Covers(entry.key())) return;

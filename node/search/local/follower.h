@@ -45,6 +45,9 @@ class Follower {
 
   // True if the index has exactly the documents that the database has now.
   bool IsCurrent() const;
+  // True while the scan pauses, because the node or the whole database is a tenth above its limit.
+  // That margin lets a full node rebuild the index that it had before a restart.
+  bool LacksMemory() const;
 
   const Index& index() const { return *index_; }
   const std::shared_ptr<const Definition>& definition() const { return definition_; }

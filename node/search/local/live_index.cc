@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "node/engine/memory_limit.h"
 #include "node/search/parser/definition_words.h"
 #include "slots/encoding.h"
 
@@ -13,7 +14,7 @@ namespace {
 // Maintenance gets a fifth of a busy index's time, in pauses of at most 100 slices.
 constexpr int64_t kBusySlicesPerMaintenance = 4;
 constexpr int64_t kBusySlicesMax = 400;
-constexpr int64_t kLoadingPollNanos = 10'000'000;
+constexpr int64_t kPausedPollNanos = 10'000'000;
 
 uint64_t DigestOf(const Definition& definition) {
   slots::Writer writer;
@@ -101,7 +102,7 @@ void LiveIndex::DismissReaders() {
 
 void LiveIndex::Step(Budget& budget) {
   if (dropped_) return;
-  if (engine_.loading.active) return WakeAt(now_ns() + kLoadingPollNanos);
+  if (engine_.loading.active) return WakeAt(now_ns() + kPausedPollNanos);
   const bool frozen = !readers_.empty();
   const size_t arrived = follower_.backlog() - std::min(follower_.backlog(), last_backlog_);
   const bool admits = PrepareAdmission(budget);
@@ -122,6 +123,11 @@ void LiveIndex::Step(Budget& budget) {
     for (; !waiting_.empty() && readers_.size() < kReadersMax; waiting_.pop_front()) {
       Admit(*waiting_.front());
     }
+  }
+  if (!budget.ended() && follower_.LacksMemory()) {
+    // Otherwise only a client's next command would evict.
+    MemoryIsFull(engine_, follower_.database(), /*evict=*/true);
+    return WakeAt(now_ns() + kPausedPollNanos);
   }
   if (readers_.empty() && (follower_.needs_maintenance() || !follower_.IsCurrent())) Wake();
 }
