@@ -92,7 +92,8 @@ def _groups(_random: Random, text: str, matches: Documents) -> Query:
         groups.setdefault(document.get("kind", ""), []).append(document["rank"])
     arguments: Command = (text, "GROUPBY", 1, "@kind")
     for name in reducers:
-        arguments += ("REDUCE", name, *([0] if name == "COUNT" else [1, "@rank"]), "AS", name)
+        operands: Command = () if name == "COUNT" else ("@rank",)
+        arguments += ("REDUCE", name, len(operands), *operands, "AS", name)
 
     def read(reply: Any) -> object:
         return sorted(((row["kind"] or b"").decode(),
