@@ -11,6 +11,7 @@
 #include "rapidjson/memorystream.h"
 #include "rapidjson/reader.h"
 #include "slots/base/strings.h"
+#include "slots/base/text_lines.h"
 
 namespace slotmesh::node::json {
 namespace {
@@ -97,9 +98,19 @@ class ReaderEvents : public rapidjson::BaseReaderHandler<> {
   std::string fault_;
 };
 
+// Recognises the output of editors and lenient writers, which RapidJSON only calls invalid.
+std::optional<std::string_view> CommonMistakeAt(std::string_view text, size_t offset) {
+  if (text.starts_with("\xEF\xBB\xBF")) return "Byte order mark";
+  if (!CheckTextEncoding(text).ok()) return "UTF-16 instead of UTF-8";
+  const std::string_view rest = text.substr(std::min(offset, text.size()));
+  if (rest.starts_with("NaN") || rest.starts_with("Infinity")) return "NaN or Infinity";
+  if (rest.starts_with("//") || rest.starts_with("/*")) return "Comment";
+  return std::nullopt;
+}
+
 absl::Status SyntaxError(std::string_view fault, std::string_view text, size_t offset) {
   if (fault.ends_with('.')) fault.remove_suffix(1);
-  if (text.starts_with("\xEF\xBB\xBF")) fault = "Byte order mark";
+  fault = CommonMistakeAt(text, offset).value_or(fault);
   const std::string_view before = text.substr(0, offset);
   const size_t line = 1 + std::count(before.begin(), before.end(), '\n');
   const size_t column = line == 1 ? offset + 1 : offset - before.rfind('\n');

@@ -53,6 +53,9 @@ TEST(JsonText, AnErrorNamesItsCauseAndPlace) {
   using testing::HasSubstr;
   EXPECT_EQ(Reprinted("[1,\r\n x]"), "invalid JSON: Invalid value at line 2 column 2");
   EXPECT_THAT(Reprinted("\xEF\xBB\xBF{}"), HasSubstr("Byte order mark"));
+  EXPECT_THAT(Reprinted("\xFF\xFE{"), HasSubstr("UTF-16"));
+  EXPECT_THAT(Reprinted("[NaN]"), HasSubstr("NaN or Infinity at line 1 column 2"));
+  EXPECT_THAT(Reprinted("{ // none\n}"), HasSubstr("Comment at line 1 column 3"));
   EXPECT_THAT(Reprinted("\"\xfc\""), HasSubstr("UTF-8"));
   EXPECT_THAT(Reprinted(R"({"\udc00":1})"), HasSubstr("UTF-8"));
   EXPECT_THAT(Reprinted("9e308"), HasSubstr("out of range"));
