@@ -6,6 +6,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "node/keyspace/keyspace.h"
 #include "slots/base/strings.h"
 #include "slots/base/time_units.h"
 
@@ -50,7 +51,8 @@ class SharedIndexesTest : public testing::Test {
   const SharedConfig& stored() const { return *picture_.config.stored; }
 
   ClusterPicture picture_;
-  IndexRecords records_;
+  Keyspace keyspace_{Keyspace::Options{}};
+  IndexRecords& records_ = keyspace_.index_records();
   SharedIndexes shared_{records_};
 };
 
