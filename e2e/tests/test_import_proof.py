@@ -375,14 +375,15 @@ class CompareTest(ProofCase):
     def test_a_key_is_read_again_and_lacking_modules_and_indexes_are_named(self) -> None:
         for node in (self.old, self.new):
             node.call("MSET", "key", 1, "other", 2)
+        modules = "return {{'name', 'search', 'ver', 1}, {'name', 'graph', 'ver', 1}}"
         once = {(b"DUMP", b"key"): ["DUMP", "other"],
-                (b"MODULE", b"LIST"): ["EVAL", "return {{'name', 'search', 'ver', 1}}", 0],
+                (b"MODULE", b"LIST"): ["EVAL", modules, 0],
                 (b"FT._LIST",): ["EVAL", "return {'products'}", 0]}
         proxy = RewritingProxy(self.old, lambda words: once.pop(tuple(words), words))
         self.addCleanup(proxy.close)
         self.sides[0] = proxy.address
         lacks = json_in(self.expect(0, "", "compare", "-o", "json"))["lacks"]
-        self.assertEqual(lacks, {"users": [], "modules": ["search"], "indexes": ["products"]})
+        self.assertEqual(lacks, {"users": [], "modules": ["graph"], "indexes": ["products"]})
         self.assertEqual(once, {})
 
     def test_a_server_is_not_compared_with_itself(self) -> None:
