@@ -3,6 +3,7 @@
 import argparse
 import contextlib
 import itertools
+import os
 import time
 
 from benchmark.comparison import Comparison
@@ -78,5 +79,10 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
         nodes = {name: stack.enter_context(probes.standalone(
                      own, folder, {**module_options(options, name, folder), **probes.PATIENT}))
                  for name, own in servers.items() if name in (OURS, REDIS)}
-        lines = [_compare(options, nodes), *_waits(nodes[OURS])]
+        table = _compare(options, nodes)
+        # On the server's core, the probe would wait for the kernel's scheduler.
+        os.sched_setaffinity(nodes[OURS].process.pid, {options.server_core})
+        stack.callback(os.sched_setaffinity, 0, os.sched_getaffinity(0))
+        os.sched_setaffinity(0, {options.client_core})
+        lines = [table, *_waits(nodes[OURS])]
     return "\n".join(lines)
