@@ -7,7 +7,7 @@ SOURCES = glob(
     exclude = ["*_test.py"],
 )
 
-TABLES = [
+TABLES = glob(["notes/*.yml"]) + [
     "meanings.yml",
     "//admin/monitoring:alerts.yml",
     "//admin/cli:print_subcommands",

@@ -3,6 +3,7 @@
 import collections
 
 from page_parts import Row, code, link_to_heading, prose, table
+from written_notes import Notes
 
 _INTRODUCTION = """\
 # Commands
@@ -53,18 +54,22 @@ def syntax(argument: Row) -> str:
     return f"[{text}]" if argument["optional"] else text
 
 
-def _cells(command: Row) -> list[str]:
-    words = [command["name"].upper().replace("|", " "), *map(syntax, command["arguments"])]
+def _name(command: Row) -> str:
+    return command["name"].upper().replace("|", " ")
+
+
+def _cells(command: Row, notes: Notes) -> list[str]:
+    words = [_name(command), *map(syntax, command["arguments"])]
     summary = prose(command["summary"]) + (" Deprecated." if command["deprecated"] else "")
-    return [code(" ".join(words)), summary, command["place"]]
+    return [code(" ".join(words)), summary + notes.link(_name(command)), command["place"]]
 
 
-def blocks(commands: list[Row]) -> list[str]:
+def blocks(commands: list[Row], notes: Notes) -> list[str]:
     groups = collections.defaultdict(list)
     for command in sorted(commands, key=lambda command: command["name"].split("|")):
         group = command["group"]
         heading = _HEADINGS.get(group, group.replace("-", " ").replace("_", " ").capitalize())
-        groups[heading].append(_cells(command))
+        groups[heading].append(command)
     places = {command["place"] for command in commands}
     legend = [(place, _PLACES[place]) for place in sorted(places, key=list(_PLACES).index)]
     found = [
@@ -72,6 +77,8 @@ def blocks(commands: list[Row]) -> list[str]:
         table(["Single port", "Meaning"], legend),
         "Groups: " + ", ".join(map(link_to_heading, sorted(groups))) + ".",
     ]
-    for heading, rows in sorted(groups.items()):
+    for heading, members in sorted(groups.items()):
+        rows = [_cells(command, notes) for command in members]
         found += [f"## {heading}", table(["Command", "Summary", "Single port"], rows)]
+        found += notes.sections(map(_name, members))
     return found

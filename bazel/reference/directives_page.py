@@ -1,6 +1,7 @@
 """docs/reference/directives.md."""
 
 from page_parts import Row, check_notes, code, codes, table
+from written_notes import Notes
 
 _NOTES = "directive_notes.yml"
 _UNBOUNDED = 2**31 - 1  # A bound from here on is only the limit of a C++ type.
@@ -92,28 +93,29 @@ def _at_run_time(row: Row) -> str:
     return "per node" if row["of_one_node"] else "yes"
 
 
-def _name(row: Row) -> str:
-    return code(row["name"]) + (f" ({code(row['alias'])})" if row["alias"] else "")
+def _name(row: Row, notes: Notes) -> str:
+    alias = f" ({code(row['alias'])})" if row["alias"] else ""
+    return code(row["name"]) + alias + notes.link(row["name"])
 
 
-def blocks(directives: list[Row], notes: dict[str, Row]) -> list[str]:
+def blocks(directives: list[Row], descriptions: dict[str, Row], notes: Notes) -> list[str]:
     rows = sorted(directives, key=lambda row: row["name"])
     live = {row["name"]: row for row in rows if row["has_effect"]}
-    check_notes(_NOTES, notes, notes.keys() & live.keys())
+    check_notes(_NOTES, descriptions, descriptions.keys() & live.keys())
     check_notes(
         f"{_NOTES}, values",
-        (name for name, note in notes.items() if "values" in note),
+        (name for name, note in descriptions.items() if "values" in note),
         (name for name, row in live.items() if row["values"]["kind"] == "special"),
     )
     own, shared = [], []
     for name, row in live.items():
-        note = notes.get(name, {})
-        cells = [_name(row), _default(row, note), _values(row, note), _at_run_time(row)]
+        note = descriptions.get(name, {})
+        cells = [_name(row, notes), _default(row, note), _values(row, note), _at_run_time(row)]
         if "meaning" in note:
             own.append([*cells, note["meaning"]])
         else:
             shared.append(cells)
-    inert = [[_name(row), _default(row, {})] for row in rows if not row["has_effect"]]
+    inert = [[_name(row, notes), _default(row, {})] for row in rows if not row["has_effect"]]
     titles = ["Directive", "Default", "Values", "At run time"]
     return [
         _INTRODUCTION,
@@ -123,4 +125,6 @@ def blocks(directives: list[Row], notes: dict[str, Row]) -> list[str]:
         table(titles, shared),
         _INERT.format(count=len(inert)),
         table(["Directive", "Default"], inert),
+        "## Notes",
+        *notes.sections(row["name"] for row in rows),
     ]

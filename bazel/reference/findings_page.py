@@ -1,6 +1,7 @@
 """docs/reference/findings.md."""
 
 from page_parts import check_notes, code, table
+from written_notes import Notes
 
 _INTRODUCTION = """\
 # Findings
@@ -21,7 +22,7 @@ The severity of a state can depend on the circumstances. `check` lists findings 
 the order of this table, so that a state precedes those whose remedy depends on it."""
 
 
-def blocks(names: list[str], meanings: dict[str, str]) -> list[str]:
+def blocks(names: list[str], meanings: dict[str, str], notes: Notes) -> list[str]:
     check_notes("meanings.yml, findings", meanings, names)
-    rows = [(code(name), meanings[name]) for name in names]
-    return [_INTRODUCTION, table(["Finding", "Meaning"], rows)]
+    rows = [(code(name), meanings[name] + notes.link(name)) for name in names]
+    return [_INTRODUCTION, table(["Finding", "Meaning"], rows), *notes.sections(names, level=2)]

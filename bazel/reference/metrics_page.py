@@ -3,6 +3,7 @@
 import re
 
 from page_parts import Row, check_notes, code, codes, prose, table
+from written_notes import Notes
 
 _INTRODUCTION = """\
 # Metrics and alerts
@@ -28,15 +29,16 @@ _FAMILY = re.compile(r"^# HELP (\S+) (.+)\n# TYPE \1 (\w+)\n((?:[^#].*\n)+)", re
 _LABEL = re.compile(r'(\w+)="(?:\\.|[^"\\])*"')
 
 
-def _metrics(text: str) -> list[list[str]]:
-    families = _FAMILY.findall(text)
+def _metrics(text: str, notes: Notes) -> list[str]:
+    families = sorted(_FAMILY.findall(text))
     if len(families) != text.count("# TYPE "):
         raise ValueError("a metric has no help")
     rows = []
-    for name, meaning, kind, samples in sorted(families):
+    for name, meaning, kind, samples in families:
         labels = [label for label in dict.fromkeys(_LABEL.findall(samples)) if label != "le"]
-        rows.append([code(name), kind, codes(labels), prose(meaning)])
-    return rows
+        rows.append([code(name), kind, codes(labels), prose(meaning) + notes.link(name)])
+    titles = ["Metric", "Type", "Labels", "Meaning"]
+    return [table(titles, rows), *notes.sections(name for name, *_ in families)]
 
 
 def _alerts(rules: list[Row], meanings: dict[str, str]) -> list[str]:
@@ -52,13 +54,13 @@ def _alerts(rules: list[Row], meanings: dict[str, str]) -> list[str]:
     return found
 
 
-def blocks(metrics: str, alerts: Row, meanings: dict[str, str]) -> list[str]:
+def blocks(metrics: str, alerts: Row, meanings: dict[str, str], notes: Notes) -> list[str]:
     """`metrics` is the text of /metrics, and `alerts` is the content of the rule file."""
     rules = [rule for group in alerts["groups"] for rule in group["rules"] if "alert" in rule]
     check_notes("meanings.yml, alerts", meanings, (rule["alert"] for rule in rules))
     return [
         _INTRODUCTION,
-        table(["Metric", "Type", "Labels", "Meaning"], _metrics(metrics)),
+        *_metrics(metrics, notes),
         _ALERTS,
         *_alerts(rules, meanings),
     ]

@@ -21,8 +21,12 @@ def prose(text: str) -> str:
     return escaped if not escaped or escaped.endswith(".") else f"{escaped}."
 
 
+def anchor(heading: str) -> str:
+    return re.sub(r"[^\w-]", "", heading.lower().replace(" ", "-"))
+
+
 def link_to_heading(heading: str) -> str:
-    return f"[{heading}](#{heading.lower().replace(' ', '-').replace('/', '')})"
+    return f"[{heading}](#{anchor(heading)})"
 
 
 def table(titles: Sequence[str], rows: Iterable[Sequence[str]]) -> str:

@@ -14,6 +14,7 @@ import findings_page
 import metrics_page
 import tool_page
 import yaml  # type: ignore[import]
+from written_notes import KINDS, Notes
 
 FOLDER = Path("docs/reference")
 REWRITE = "bazel run //bazel/reference:rewrite"
@@ -24,7 +25,7 @@ def _printed_by(program: str) -> Any:
         return json.loads(subprocess.check_output([Path(program).resolve()], cwd=folder))
 
 
-def _load(path: str) -> Any:
+def _load(path: str | Path) -> Any:
     return yaml.safe_load(Path(path).read_text(encoding="utf-8"))
 
 
@@ -36,19 +37,26 @@ def read_tables() -> dict[str, Any]:
         "alerts": _load("admin/monitoring/alerts.yml"),
         "directive_notes": _load("node/config/directive_notes.yml"),
         "meanings": _load("bazel/reference/meanings.yml"),
+        "notes": {str(path): _load(path) for path in Path("bazel/reference/notes").glob("*.yml")},
     }
 
 
 def render(tables: dict[str, Any]) -> dict[str, str]:
     """The text of each page by its file name. Raises ValueError if a note is missing or unused."""
     meanings = tables["meanings"]
+    notes = {kind: Notes(tables["notes"], kind) for kind in KINDS}
     pages = {
-        "commands.md": commands_page.blocks(tables["commands"]),
-        "directives.md": directives_page.blocks(tables["directives"], tables["directive_notes"]),
-        "findings.md": findings_page.blocks(tables["findings"], meanings["findings"]),
-        "metrics.md": metrics_page.blocks(tables["metrics"], tables["alerts"], meanings["alerts"]),
-        "tool.md": tool_page.blocks(tables["tool"]),
+        "commands.md": commands_page.blocks(tables["commands"], notes["commands"]),
+        "directives.md": directives_page.blocks(
+            tables["directives"], tables["directive_notes"], notes["directives"]),
+        "findings.md": findings_page.blocks(
+            tables["findings"], meanings["findings"], notes["findings"]),
+        "metrics.md": metrics_page.blocks(
+            tables["metrics"], tables["alerts"], meanings["alerts"], notes["metrics"]),
+        "tool.md": tool_page.blocks(tables["tool"], notes["tool"]),
     }
+    for page_notes in notes.values():
+        page_notes.check_all_shown()
     notice = f"<!-- Generated. Do not edit this page; run `{REWRITE}`. -->"
     return {name: "\n\n".join([notice, *blocks]) + "\n" for name, blocks in pages.items()}
 

@@ -53,6 +53,33 @@ class ReferenceTest(unittest.TestCase):
             with self.subTest(name), self.assertRaisesRegex(ValueError, f"'{name}'"):
                 reference.render(tables)
 
+    def test_the_notes_of_all_files_appear_at_their_name(self):
+        for kind, name, heading, anchor in (
+            ("commands", "FT.SEARCH", "Notes on `FT.SEARCH`", "notes-on-ftsearch"),
+            ("commands", "ACL LOG", "Notes on `ACL LOG`", "notes-on-acl-log"),
+            ("directives", "save", "Notes on `save`", "notes-on-save"),
+            ("findings", "no-lease", "Notes on `no-lease`", "notes-on-no-lease"),
+            ("metrics", "slotmesh_keys", "Notes on `slotmesh_keys`", "notes-on-slotmesh_keys"),
+            ("tool", "backup start", "backup start", None),
+        ):
+            notes = {"b": {kind: {name: ["Second\nnote.\n"]}}, "a": {kind: {name: ["First."]}}}
+            page = reference.render({**self.tables, "notes": notes})[f"{kind}.md"]
+            section = page.split(f"## {heading}\n")[1].split("\n##")[0]
+            with self.subTest(name):
+                self.assertIn("\n\n- First.\n- Second note.\n", f"\n{section}")
+                if anchor:
+                    self.assertRegex(page, rf"\n\| `{name}[ `].*\[notes\]\(#{anchor}\)")
+
+    def test_a_note_that_no_page_can_show_is_an_error(self):
+        for name, maps in (
+            *(("gone", {kind: {"gone": ["Text."]}}) for kind in reference.KINDS),
+            ("command", {"command": {"GET": ["Text."]}}),
+            ("GET", {"commands": {"GET": "No list."}}),
+            ("GET", {"commands": {"GET": [{"A colon": "without quotes."}]}}),
+        ):
+            with self.subTest(maps), self.assertRaisesRegex(ValueError, f"subject.*'{name}'"):
+                reference.render({**self.tables, "notes": {"subject": maps}})
+
     def test_syntax_is_written_as_in_the_manuals_of_the_peers(self):
         rows = {row["name"]: row["arguments"] for row in self.tables["commands"]}
         for name, expected in (

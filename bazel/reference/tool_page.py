@@ -5,6 +5,7 @@ import textwrap
 from collections.abc import Iterator
 
 from page_parts import Row, code, link_to_heading, prose, table
+from written_notes import Notes
 
 _INTRODUCTION = """\
 # The `slotmesh` tool
@@ -13,8 +14,9 @@ _INTRODUCTION = """\
 slotmesh [OPTIONS] SUBCOMMAND [ARGUMENTS]
 ```
 
-`slotmesh help SUBCOMMAND` prints the same facts as this page. Every subcommand that changes
-something accepts `--yes`. This page lists that option only where the subcommand asks a question."""
+`slotmesh help SUBCOMMAND` prints a subcommand's arguments and examples. This page adds notes on
+limits and rare cases. Every subcommand that changes something accepts `--yes`. This page lists that
+option only where the subcommand asks a question."""
 
 
 def _meaning(option: Row) -> str:
@@ -57,7 +59,7 @@ def _remarks(text: str) -> Iterator[str]:
             yield re.sub(r"SLOTMESH_\w+", r"`\g<0>`", textwrap.dedent(body))
 
 
-def _sections(parent: Row, path: tuple[str, ...] = ()) -> Iterator[str]:
+def _sections(parent: Row, notes: Notes, path: tuple[str, ...] = ()) -> Iterator[str]:
     for command in parent["subcommands"]:
         words = (*path, command["name"])
         yield f"{'#' * (len(words) + 2)} {' '.join(words)}"
@@ -65,10 +67,11 @@ def _sections(parent: Row, path: tuple[str, ...] = ()) -> Iterator[str]:
         if command["runs"]:
             yield _usage(" ".join(words), command)
             yield from _options(command)
-        yield from _sections(command, words)
+        yield from notes.bullets(" ".join(words))
+        yield from _sections(command, notes, words)
 
 
-def blocks(tool: Row) -> list[str]:
+def blocks(tool: Row, notes: Notes) -> list[str]:
     overview = [(command["group"], link_to_heading(command["name"]), prose(command["summary"]))
                 for command in tool["subcommands"]]
     return [
@@ -78,5 +81,5 @@ def blocks(tool: Row) -> list[str]:
         *_options(tool),
         *_remarks(tool["remarks"]),
         "## Subcommands",
-        *_sections(tool),
+        *_sections(tool, notes),
     ]
