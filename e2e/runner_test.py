@@ -53,7 +53,7 @@ class Stages(unittest.TestCase):
         table = self.read("# Text.\n\ndeploy a.One\nfaults a\ncore a.Two\n")
         tests = {name: ["test"] for name in ("a.One", "a.Two", "a.Three", "ab.One")}
         self.assertEqual(
-            {stage: list(stages.select(tests, [stage], table)) for stage in stages.NAMES},
+            {stage: list(stages.select(tests, [stage], table)) for stage in stages.ORDINARY},
             dict(core=["a.Two", "ab.One"], faults=["a.Three"], deploy=["a.One"], upgrade=[]),
         )
 

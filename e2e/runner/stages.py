@@ -5,7 +5,9 @@ from pathlib import Path
 
 PATH = Path(__file__).parent.parent / "stages.txt"
 CORE = "core"
-NAMES = (CORE, "faults", "deploy", "upgrade")
+ORDINARY = (CORE, "faults", "deploy", "upgrade")
+# A test of the other stages takes up to an hour, so it runs only on request.
+NAMES = (*ORDINARY, "platforms", "soak")
 # unittest puts this class in the place of a module that it cannot import.
 _IMPORT_FAILURE = "unittest.loader._FailedTest"
 
