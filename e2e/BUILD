@@ -97,6 +97,13 @@ python_test(
     main = "pressure_test.py",
 )
 
+python_test(
+    name = "soak_test",
+    size = "small",
+    srcs = glob(["soak/*.py"]),
+    main = "soak_test.py",
+)
+
 # The test of bazel/changes checks subjects.txt against these files.
 filegroup(
     name = "subjects",

@@ -21,7 +21,7 @@ from harness.waits import SLOWNESS, wait_until
 # Uploads and marks come ten times a second, so that a moment is soon restorable.
 QUICK: Options = {"backup-upload-interval": 100, "enable-debug-command": "yes", "appendonly": "no"}
 # A mark follows a write within 10 ms, unless the machine is busy.
-_MARK_SECONDS = 0.3 * SLOWNESS
+MARK_SECONDS = 0.3 * SLOWNESS
 
 
 def moment_text(seconds: float) -> str:
@@ -110,7 +110,7 @@ class ListWriter:
         self.await_more()
         for writes in self._writes.values():
             for write in list(writes.values()):
-                if begin - _MARK_SECONDS < write.acknowledged < time.time():
+                if begin - MARK_SECONDS < write.acknowledged < time.time():
                     write.acknowledged = time.time()
 
     def check(self, restored: Node, first: float, last: float, absent: Container[str] = ()) -> None:
@@ -130,7 +130,7 @@ class ListWriter:
             late = [number for number in numbers if writes[number].sent > last]
             assert not late, f"{where} has the later writes {late}"
             due = {number for number, write in writes.items()
-                   if write.acknowledged < first - _MARK_SECONDS}
+                   if write.acknowledged < first - MARK_SECONDS}
             assert due <= set(numbers), f"{where} lacks the writes {due - set(numbers)}"
 
 
@@ -181,7 +181,7 @@ class BackupTest(SharedConfigTest):
             return max(last for _, last in self.rows("continuous", node))
 
         # A write counts from its shard's next mark, which may follow another shard's last one.
-        now = time.time() + ahead + _MARK_SECONDS
+        now = time.time() + ahead + MARK_SECONDS
         wait_until(lambda: restorable() > now, SECONDS, "the present is restorable", pause=0.1)
         return moment_text(restorable())
 

@@ -57,7 +57,9 @@ class Endpoint:
 class Machines:
     """Hosts from 10.0.0.11 on, for a cluster named prod. REQUIRES: network.join()."""
 
-    def __init__(self, settings: Settings, folder: str, count: int) -> None:
+    def __init__(self, settings: Settings, folder: str, count: int, directives: str = "") -> None:
+        """`directives` are further lines of each host's cluster.conf."""
+        self._directives = directives
         self.folder = Path(folder)
         self.keys = self.folder / "prod"
         programs = self.folder / "bin"
@@ -106,7 +108,7 @@ class Machines:
     def install(self, host: str) -> None:
         (self.folder / host).mkdir()
         (self.folder / host / "cluster.conf").write_text(
-            f"cluster-node-timeout {node_timeout(3000)}\n")
+            f"cluster-node-timeout {node_timeout(3000)}\n{self._directives}")
         self.machine(host, f"up prod/{host}.bundle")
 
     def endpoint(self, host: str, port: int = 7000, user: str = "app") -> Endpoint:

@@ -1,0 +1,116 @@
+"""One production cluster with all features and full memory, under moves, kills and rotations.
+
+SLOTMESH_SOAK_MINUTES sets the length, and SLOTMESH_SEED the choices. The file `timeline` in the
+test's folder lists each change, and each sample of the resources.
+"""
+
+import collections
+import os
+import threading
+import time
+
+from harness import network
+from harness.settings import rounds
+from harness.suite import E2eTest, slotmesh_only
+from harness.waits import wait_until
+from soak.changes import Disturbances, Moves
+from soak.client import Client
+from soak.deployment import BANK_DATABASE, CACHE_DATABASE, Deployment
+from soak.levels import levels_of
+from soak.loops import Loops
+from soak.restores import BASE_SECONDS, KEEP_SECONDS, Restores
+from soak.timeline import Timeline
+from soak.traffic import Bank, Cache
+
+MINUTES = float(os.environ.get("SLOTMESH_SOAK_MINUTES") or rounds(10, nightly=60))
+SEED = int(os.environ.get("SLOTMESH_SEED") or 1)
+# The backup grows until the nodes first prune it.
+WARM_UP_SECONDS = KEEP_SECONDS + 2 * BASE_SECONDS
+# What an emptied node may have allocated beyond a new one, such as its events and statistics.
+RESIDUE_BYTES = 8 << 20
+
+
+@slotmesh_only("slotmesh's tool")
+class SoakTest(E2eTest):
+    def setUp(self):
+        self.assertGreater(MINUTES * 60, WARM_UP_SECONDS + 30, "the run ends during its warm-up")
+        network.join()
+        self.cluster = cluster = Deployment(self.settings, self.folder)
+        self.addCleanup(cluster.close)
+        cluster.start()
+        self.memory_when_new = cluster.survivors_memory()
+        self.timeline = Timeline(cluster.folder / "timeline")
+        self.failed = threading.Event()
+        self.samples = []
+        ordinary, single = cluster.endpoints(), cluster.endpoints(27000)
+        self.banks = (Bank(Client(ordinary), 40, SEED),
+                      Bank(Client(single, BANK_DATABASE), 12, SEED))
+        self.caches = (Cache(Client(ordinary)), Cache(Client(single, CACHE_DATABASE)))
+        self.applications = self.banks + self.caches
+        wait_until(self.fill_memory, 60, "each primary evicts")
+
+    def fill_memory(self):
+        for _ in range(200):
+            self.caches[0].turn()
+        return all(self.cluster.evictions())
+
+    def await_traffic(self):
+        """Waits until each application has begun and finished a turn."""
+        wanted = {one: one.turns + 2 for one in self.applications}
+        wait_until(lambda: self.failed.is_set() or all(one.turns >= wanted[one] for one in wanted),
+                   30, "all applications are served")
+
+    def sample(self):
+        self.samples.append((time.monotonic(), self.cluster.resources()))
+        self.timeline.note(str(self.samples[-1][1]))
+
+    def soak(self):
+        restores = Restores(self.settings, self.cluster, self.timeline, self.banks, SEED)
+        moves = Moves(self.cluster, self.timeline, self.banks[0].accounts, SEED)
+        disturbances = Disturbances(self.cluster, self.timeline, moves, self.await_traffic, SEED)
+        with Loops(self.failed) as traffic, Loops(self.failed) as operators:
+            for bank in self.banks:
+                traffic.repeat(bank.turn, 0.05)
+            for cache in self.caches:
+                traffic.repeat(cache.turn, 0.15)
+            operators.repeat(moves.turn, 2)
+            operators.repeat(disturbances.turn, 3)
+            operators.repeat(restores.turn, 30)
+            operators.repeat(self.sample, 3)
+            self.failed.wait(MINUTES * 60)
+        counts = self.timeline.counts()
+        print(", ".join(f"{count} {name}" for name, count in counts.most_common()))
+        self.assertLessEqual({"restore", *Moves.NAMES, *disturbances.names}, set(counts))
+
+    def check_data(self):
+        for bank in self.banks:
+            for account in bank.accounts:
+                bank.check(account)
+        steps = sum(account.steps for bank in self.banks for account in bank.accounts)
+        retries = sum((one.client.retries for one in self.applications), collections.Counter())
+        print(f"{steps} synced steps; retries: {dict(retries)}")
+
+    def check_levels(self):
+        warm = self.samples[0][0] + WARM_UP_SECONDS
+        levels = levels_of([sample for taken, sample in self.samples if taken > warm])
+        print("; ".join(map(str, levels)))
+        self.assertEqual([level for level in levels if level.grows], [])
+
+    def check_memory_returns(self):
+        """A full node makes room for a leak by evicting, so only an emptied one shows it."""
+        for node in self.cluster.nodes("primary"):
+            self.cluster.admin(node).call("FLUSHALL", "SYNC")
+        self.banks[1].client.route("")("FLUSHALL", "SYNC")
+
+        def has_returned():
+            residue = self.cluster.survivors_memory() - self.memory_when_new
+            assert residue < RESIDUE_BYTES, f"{residue} bytes remain"
+            return f"an emptied node has {residue / 1e6:.1f} MB more than a new one"
+
+        print(wait_until(has_returned, 5, "the memory is free"))
+
+    def test_no_write_is_lost_each_moment_restores_and_resources_stay_level(self):
+        self.soak()
+        self.check_data()
+        self.check_levels()
+        self.check_memory_returns()
