@@ -1,10 +1,9 @@
-"""The files that ./package builds, and the README's commands that install them."""
+"""The files that ./package builds, and the manual's commands that install them."""
 
 import fcntl
 import glob
 import os
 import platform
-import re
 import unittest
 
 from harness.installed import read_file
@@ -44,13 +43,3 @@ def manual_commands(heading: str) -> str:
     """The first block of commands under `heading` on the page about installing."""
     page = read_file(os.path.join(ROOT, "docs/operating/installing.md"))
     return page.split(f"# {heading}\n")[1].split("```\n")[1]
-
-
-def readme_commands():
-    """The lines of each block on the README's first screen, by the bold words before the block."""
-    screen = read_file(os.path.join(ROOT, "README.md")).partition("\n## ")[0]
-    commands = {}
-    for text, block in re.findall(r"(.*?)```\n(.*?)```\n", screen, re.DOTALL):
-        label = "".join(re.findall(r"\*\*(.*?)\.?\*\*", text)[-1:])
-        commands.setdefault(label, []).extend(block.splitlines())
-    return commands

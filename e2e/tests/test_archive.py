@@ -104,8 +104,8 @@ class _Archive(CleanSystem):
 
     pattern = dist.ARCHIVE
 
-    def test_the_readme_forms_a_cluster_of_three(self):
-        for line in dist.readme_commands()["The archive"]:
+    def test_the_manual_forms_a_cluster_of_three(self):
+        for line in dist.manual_commands("The archive").splitlines():
             self.shell(line)
         with Connection(7000) as first:
             self.assertIn(b"cluster_state:ok", first.call("CLUSTER", "INFO"))

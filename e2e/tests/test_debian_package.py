@@ -219,8 +219,8 @@ class _Package(CleanSystem):
                 connection.call("AUTH", password)
                 connection.call("CONFIG", "REWRITE")
 
-    def test_the_readme_installs_a_service_and_a_purge_asks_about_its_data(self):
-        install, *others = dist.readme_commands()["The Debian package"]
+    def test_the_manual_installs_a_service_and_a_purge_asks_about_its_data(self):
+        install, *others = dist.manual_commands("The Debian package").splitlines()
         self.root.run(install)
         self.assertRegex(self.requests(), r"start slotmesh-node\.service")
         node = self.start()

@@ -4,11 +4,14 @@ import json
 import unittest
 import urllib.parse
 import urllib.request
+from pathlib import Path
 
-from harness import metrics
+from harness import metrics, transcripts
 from harness.ports import lease_port
 from harness.process import Process, run
-from harness.suite import ClusterTest, FreshClusterTest, slotmesh_only
+from harness.settings import ROOT
+from harness.suite import ClusterTest, E2eTest, FreshClusterTest, slotmesh_only
+from harness.terminal import Terminal
 from harness.waits import wait_until
 
 KEYS = 1000
@@ -59,6 +62,24 @@ class Prometheus:
     def release(self):
         self._process.stop()
         self._lease.release()
+
+
+@slotmesh_only("its own README")
+class ReadmePrometheusTest(E2eTest):
+    def test_the_command_scrapes_each_node_of_the_trial_cluster(self):
+        terminal = self.enterContext(Terminal(self.settings, self.folder))
+        terminal.ports[9099] = terminal.ports[6379]
+        terminal.settle_seconds = SCRAPE_SECONDS
+        terminal.up()
+        (terminal.home / "admin/monitoring").mkdir(parents=True)
+        for name in ("admin/monitoring/prometheus.yml", "admin/monitoring/alerts.yml"):
+            (terminal.home / name).write_text(terminal.localised(Path(ROOT, name).read_text()))
+        blocks = transcripts.blocks(Path(ROOT, "README.md").read_text())
+        (command,) = [block.text for block in blocks if block.text.startswith("prometheus ")]
+        terminal.run(f"{command.strip()} &>prometheus.log & echo $! >prometheus.pid")
+        for function, value in (("count", 6), ("sum", 16384)):
+            query = f"query={function}(slotmesh_cluster_slots_owned)"
+            terminal.expect(f"curl -s 127.0.0.1:9099/api/v1/query -d '{query}'", f'..."{value}"...')
 
 
 @slotmesh_only("metrics")
