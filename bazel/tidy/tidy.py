@@ -28,6 +28,7 @@ import rules_folders  # noqa: E402
 import rules_functions  # noqa: E402
 import rules_include  # noqa: E402
 import rules_links  # noqa: E402
+import rules_manual  # noqa: E402
 import rules_names  # noqa: E402
 import rules_references  # noqa: E402
 import rules_state  # noqa: E402
@@ -142,6 +143,7 @@ def run(root):
     findings += rules_folders.check_all(sources)
     findings += rules_unused.check_all(sources)
     findings += rules_links.check_all(root, sources)
+    findings += rules_manual.check_all(sources)
     findings += rules_names.check_all(sources)
     findings += rules_references.check_all(sources)
     with open(f"{root}/{_ALLOW_FILE}", encoding="utf-8") as file:
