@@ -16,6 +16,7 @@ from harness.waits import SLOWNESS, wait_until
 
 PAGE = Path(ROOT, "docs/operating/production.md").read_text("utf-8")
 FORM, CONNECT, ADD_HOST, RENEW = re.findall(r"```sh\n(.*?)```", PAGE, re.DOTALL)
+(CONNECT_OUTPUT,) = re.findall(r"```text\n(.*?)```", PAGE, re.DOTALL)
 CLIENT = ("REDISCLI_AUTH=$(cat prod/app.password) redis-cli -c -h {} -p 7000 --tls "
           "--cacert prod/ca.crt --user app")
 
@@ -52,6 +53,7 @@ class ProductionPageTest(E2eTest):
 
     def test_each_user_can_do_its_work_and_no_more(self):
         self.machines.await_findings()
+        self.assertEqual(self.shell(CONNECT), CONNECT_OUTPUT)
         self.assertIn("rediss://app@10.0.0.11:27000", self.printed)
         self.machines.endpoint(self.hosts[0], 27000).call("MSET", "a", 1, "b", 2)
         self.shell(f"slotmesh --profile prod failover {self.hosts[0]}:7000")
