@@ -45,7 +45,7 @@ _READS = re.compile(
     r"(curl|cat|grep|ls|tail) "
     r"|slotmesh (check|status|nodes|slots|events|logs|top|load|keys|slowlog|clients|modules"
     r"|\w+ (list|get|show|status))\b"
-    r"|(redis-cli|slotmesh call) [^|]*\b(get|ping|info|role|dbsize)\b",
+    r"|(redis-cli|slotmesh call) [^|]*\b(get|list|ping|info|role|dbsize)\b",
     re.IGNORECASE,
 )
 _NOT_READY = re.compile(r"\(error\) (CLUSTERDOWN|LOADING|NOREPLICAS|TRYAGAIN)|Could not connect")

@@ -1,0 +1,13 @@
+commands:
+  FUNCTION LOAD:
+    - >-
+      Of concurrent loads in a cluster, the first wins, or the last with `REPLACE`. A node refuses a
+      client's repetition of a change if the libraries have changed again meanwhile, or if it has
+      restarted. The single port waits up to 1 s for all nodes.
+  SCRIPT LOAD:
+    - >-
+      A cluster shares up to 10,000 scripts of 1 MiB each, and 64 MiB in all. Further scripts stay
+      on their node. The reply waits up to 500 ms for the other nodes.
+  EVAL:
+    - >-
+      Lua garbage above 16 MiB is collected right after the script.

@@ -1,0 +1,37 @@
+commands:
+  CLUSTER LINKS:
+    - >-
+      In a large cluster, unused links close after a minute and reopen on demand. `CLUSTER NODES`
+      still shows those members as `connected`.
+  PUBLISH:
+    - >-
+      A message between nodes may have up to 1 GiB. Messages are dropped once 256 MB wait for a
+      node. A busy receiver drops them once it holds 64 MB, or 1 GiB of messages above 8 MB. The
+      same holds for keyspace notifications and modules' messages.
+  CLUSTER MIGRATESLOTS:
+    - >-
+      The source slows its writers to the target's pace. The move fails if the target lacks 256 MiB
+      of writes, acknowledges nothing for 10 s, or does not confirm within 5 s after the fence. It
+      also fails for a command or an indivisible value above 1 GiB.
+    - >-
+      The target never evicts the arriving keys. It needs room for up to 5 MB of buffers that remain
+      after the move. The move pauses while the target syncs a new replica or rewrites its AOF.
+  CLUSTER SETSLOT:
+    - >-
+      Any node forwards `NODE` to the owner, which releases the slot only if it has no keys there. A
+      slot cannot move atomically while it is open.
+    - >-
+      A blocked client stays blocked when its slot opens. Writes to a key wait while `MIGRATE` sends
+      it.
+  CLUSTER DELSLOTS:
+    - >-
+      This releases only the node's own slots. Followed by `ADDSLOTS` in one transaction, as in
+      `redis-cli --cluster fix`, it takes over one slot of another shard, without the keys. Clients
+      may see `CLUSTERDOWN` for a few milliseconds.
+  CLUSTER GETKEYSINSLOT:
+    - >-
+      After `redis-cli --cluster fix` or loading old files, a node can hold keys in another shard's
+      slots. This command lists them, while `KEYS`, `SCAN`, `RANDOMKEY` and `DBSIZE` omit them.
+  READONLY:
+    - >-
+      A replica also serves `PFCOUNT`, and a script without flags until it tries to write.
