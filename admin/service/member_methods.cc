@@ -49,14 +49,9 @@ absl::Status CheckIsSelf(const RunningCall& call, const std::string& id) {
 }
 
 // Runs a change in several steps, and streams its progress. `detail` ends the cause of its events.
-absl::Status Operate(RunningCall& call, OnEvictions on_evictions,
-                     absl::FunctionRef<absl::Status(Operations&)> change,
-                     CauseScope scope = CauseScope::kLayout, std::string_view detail = {}) {
-  if (call.state.changing.exchange(true)) {
-    return absl::FailedPreconditionError(
-        "this node is already changing the cluster for somebody: wait until that is done "
-        "(slotmesh watch)");
-  }
+absl::Status RunSteps(RunningCall& call, OnEvictions on_evictions,
+                      absl::FunctionRef<absl::Status(Operations&)> change, CauseScope scope,
+                      std::string_view detail = {}) {
   const auto cause = call.Explain(scope, detail);
   bool gone = false;
   const auto send = [&](const ProgressReport& report) {
@@ -67,7 +62,19 @@ absl::Status Operate(RunningCall& call, OnEvictions on_evictions,
   OperationEnvironment environment = call.ForOperations(on_evictions, send);
   environment.cancelled = [&] { return gone || call.IsCancelled(); };
   Operations operations(call.control(), environment);
-  absl::Status status = change(operations);
+  return change(operations);
+}
+
+// Runs a change of the layout. A member runs one at a time, because their plans would conflict.
+absl::Status Operate(RunningCall& call, OnEvictions on_evictions,
+                     absl::FunctionRef<absl::Status(Operations&)> change,
+                     std::string_view detail = {}) {
+  if (call.state.changing.exchange(true)) {
+    return absl::FailedPreconditionError(
+        "this node is already changing the cluster for somebody: wait until that is done "
+        "(slotmesh watch)");
+  }
+  absl::Status status = RunSteps(call, on_evictions, change, CauseScope::kLayout, detail);
   call.state.changing = false;
   return status;
 }
@@ -152,7 +159,7 @@ absl::Status OnRebalanceByLoad(RunningCall& call, const wire::RebalanceByLoadReq
         {by_cpu ? LoadMetric::kCpu : LoadMetric::kMemory, percent, percent / 2},
         request.options().dry_run());
   };
-  return Operate(call, OnEvictionsOf(request.options()), rebalance, CauseScope::kLayout,
+  return Operate(call, OnEvictionsOf(request.options()), rebalance,
                  by_cpu ? " --by cpu" : " --by memory");
 }
 
@@ -161,7 +168,7 @@ absl::Status OnRebalanceRoles(RunningCall& call, const wire::RebalanceRolesReque
   const auto rebalance = [&](Operations& operations) {
     return operations.RebalanceRoles(request.allow_fewer_copies());
   };
-  return Operate(call, OnEvictionsOf(request), rebalance, CauseScope::kLayout, " --roles");
+  return Operate(call, OnEvictionsOf(request), rebalance, " --roles");
 }
 
 absl::Status OnMoveDatabase(RunningCall& call, const wire::MoveDatabaseRequest& request) {
@@ -174,7 +181,8 @@ absl::Status OnFailover(RunningCall& call, const wire::FailoverRequest& request)
   const auto fail_over = [&](Operations& operations) {
     return operations.Failover(request.force(), request.accept_data_loss());
   };
-  return Operate(call, OnEvictionsOf(request), fail_over, CauseScope::kFailover);
+  // A primary that must stop cannot wait for a reshard that its replica happens to coordinate.
+  return RunSteps(call, OnEvictionsOf(request), fail_over, CauseScope::kFailover);
 }
 
 absl::Status OnFailoverState(RunningCall& call, const wire::FailoverStateRequest&,

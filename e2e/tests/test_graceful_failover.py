@@ -4,9 +4,11 @@ import unittest
 
 from harness.cluster import Cluster
 from harness.counting_client import KEY, CountingClient
-from harness.suite import E2eTest, slotmesh_only
+from harness.slot_moves import migrations
+from harness.suite import E2eTest, FreshClusterTest, slotmesh_only
 from harness.synced_shard import form_shard
 from harness.waits import wait_until
+from harness.watched import ToolProcess
 
 FAILOVERS = 8
 
@@ -56,6 +58,28 @@ class GracefulFailoverTest(E2eTest):
 
     def test_no_synced_write_is_lost(self):
         self.run_failovers({"write-safety": "synced"})
+
+
+@slotmesh_only("slotmesh's tool")
+class FailoverDuringReshardTest(FreshClusterTest):
+    replicas = 1
+    options = {"enable-debug-command": "yes"}
+
+    def test_a_replica_takes_over_while_it_coordinates_a_reshard(self):
+        source, target, primary = self.cluster.nodes[:3]
+        replica = self.cluster.replica_of(primary)
+        replica.await_link()
+        source.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 1)
+        reshard = ToolProcess([self.settings.cli_binary, "reshard", "--node", replica.address,
+                               "--from", source.address, "--to", target.address, "--slots", 1,
+                               "--yes"], self.path("reshard"))
+        reshard.start()
+        self.addCleanup(reshard.stop)
+        wait_until(lambda: migrations(source), 30, "the move has begun")
+        self.cluster.slotmesh("failover", replica.address)
+        self.assertEqual(replica.call("ROLE")[0], b"master")
+        source.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 0)
+        self.assertEqual(reshard.wait(30), 0, reshard.log())
 
 
 if __name__ == "__main__":
