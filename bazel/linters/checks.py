@@ -90,6 +90,8 @@ def _script_checks(files: dict[Language | None, list[str]]) -> Iterator[Check]:
         yield Check("eslint", scripts, (eslint, *options, *scripts))
     if scripts := tuple(files[Language.SHELL]):
         yield Check("shellcheck", scripts, ("shellcheck", "--external-sources", *scripts))
+    if workflows := tuple(files[Language.WORKFLOW]):
+        yield Check("actionlint", workflows, (tools.actionlint() or "actionlint", *workflows))
 
 
 def _clang_tidy_checks(root: Path, files: dict[Language | None, list[str]]) -> Iterator[Check]:

@@ -180,6 +180,12 @@ class Linters(Tree):
         self.assert_finds("ruff", "a_test.py", "A = 1\n", "import os\n", "F401")
         self.assert_finds("ruff", "tool", "#!/usr/bin/python3\n", "#!/usr/bin/python3\nb\n", "F821")
 
+    def test_actionlint(self) -> None:
+        _needs(tools.actionlint() or "actionlint")
+        good = "on: push\njobs: {a: {runs-on: ubuntu-24.04, steps: [run: ls]}}\n"
+        bad = good.replace("push", "shove")
+        self.assert_finds("actionlint", ".github/workflows/a.yml", good, bad, "shove")
+
     def test_flake8_replaces_a_missing_ruff(self) -> None:
         _needs("/usr/bin/flake8")
         with mock.patch.object(tools, "ruff", return_value=None):

@@ -24,6 +24,7 @@ class Language(enum.Enum):
     PYTHON = enum.auto()
     JAVASCRIPT = enum.auto()
     SHELL = enum.auto()
+    WORKFLOW = enum.auto()
 
 
 _BY_SUFFIX = {
@@ -56,6 +57,8 @@ def new_files(root: Path) -> list[str]:
 
 def language_of(root: Path, path: str) -> Language | None:
     """The suffix decides, else the shebang line. None if no linter reads the file."""
+    if path.startswith(".github/workflows/") and path.endswith((".yml", ".yaml")):
+        return Language.WORKFLOW
     if language := _BY_SUFFIX.get(PurePosixPath(path).suffix):
         return language
     with open(root / path, "rb") as file:

@@ -1,8 +1,9 @@
-"""Finds and installs the two linters that do not come from Debian: ruff and eslint.
+"""Finds and installs the linters that do not come from Debian: ruff, actionlint and eslint.
 
-Both live in the user's cache folder, so that all checkouts share them.
+They live in the user's cache folder, so that all checkouts share them.
 """
 
+import functools
 import hashlib
 import os
 import pwd
@@ -13,15 +14,15 @@ from collections.abc import Callable
 from pathlib import Path
 
 _HERE = Path(__file__).resolve().parent
-_RUFF_PACKAGE = "ruff=0.16.9"  # As conda-forge names it.
+_CONDA_VERSIONS = {"ruff": "0.16.9", "actionlint": "1.7.12"}
 _NPM_FILES = ("package.json", "package-lock.json")
 
 # Bazel changes HOME and drops XDG_CACHE_HOME for tests, so the account's entry names the home.
 CACHE = Path(pwd.getpwuid(os.getuid()).pw_dir, ".cache", "slotmesh-lint")
 
 
-def _ruff_folder() -> Path:
-    return CACHE / _RUFF_PACKAGE.replace("=", "-")
+def _conda_folder(name: str) -> Path:
+    return CACHE / f"{name}-{_CONDA_VERSIONS[name]}"
 
 
 def _eslint_folder() -> Path:
@@ -29,9 +30,17 @@ def _eslint_folder() -> Path:
     return CACHE / f"eslint-{digest[:16]}"
 
 
+def _find(name: str) -> str | None:
+    """The pinned program, else one in PATH, else None."""
+    return shutil.which(name, path=_conda_folder(name) / "bin") or shutil.which(name)
+
+
 def ruff() -> str | None:
-    """The pinned ruff, else one in PATH, else None."""
-    return shutil.which("ruff", path=_ruff_folder() / "bin") or shutil.which("ruff")
+    return _find("ruff")
+
+
+def actionlint() -> str | None:
+    return _find("actionlint")
 
 
 def node_modules() -> Path:
@@ -52,10 +61,10 @@ def _install(folder: Path, fill: Callable[[Path], None]) -> None:
             unfinished.rename(folder)
 
 
-def _fill_with_ruff(folder: Path) -> None:
-    # ruff is one native program. It does not need the Python that its package depends on.
+def _fill_from_conda(package: str, folder: Path) -> None:
+    # Each linter is one native program, which does not need its package's dependencies.
     command = ["micromamba", "create", "--yes", "--quiet", "--no-deps", "--prefix", str(folder)]
-    command += ["--override-channels", "--channel", "conda-forge", _RUFF_PACKAGE]
+    command += ["--override-channels", "--channel", "conda-forge", package]
     subprocess.run(command, stdin=subprocess.DEVNULL, check=True)
 
 
@@ -70,7 +79,8 @@ def _fill_with_eslint(folder: Path) -> None:
 def install() -> None:
     """Installs what is missing. Raises CalledProcessError if eslint cannot be installed."""
     _install(_eslint_folder(), _fill_with_eslint)
-    try:
-        _install(_ruff_folder(), _fill_with_ruff)
-    except (FileNotFoundError, subprocess.CalledProcessError) as error:
-        print(f"micromamba did not install {_RUFF_PACKAGE}: {error}")
+    for name, version in _CONDA_VERSIONS.items():
+        try:
+            _install(_conda_folder(name), functools.partial(_fill_from_conda, f"{name}={version}"))
+        except (FileNotFoundError, subprocess.CalledProcessError) as error:
+            print(f"micromamba did not install {name} {version}: {error}")
