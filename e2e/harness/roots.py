@@ -2,7 +2,8 @@
 
 mmdebstrap builds each system once, from the mirror in this machine's apt configuration. A test
 unpacks it into memory, in mount and process namespaces of its own. No folder of this machine is
-mounted there. The kernel discards the files and the processes when the test closes the sandbox.
+mounted there, except a cache on request. The kernel discards the files and the processes when the
+test closes the sandbox.
 """
 
 import fcntl
@@ -39,7 +40,30 @@ mount -t tmpfs -o mode=755 root "$2"
 tar -xf "$3" -C "$2"
 mount -t proc proc "$2/proc"
 mount -t devpts terminals "$2/dev/pts"
-exec chroot "$2" sh -c "$1"
+"""
+_ENTER = 'exec chroot "$2" sh -c "$1"'
+_MOUNT_CACHE = f"""
+install -d -o 1000 -g 1000 "$4" "$2{HOME}/.cache" "$2{HOME}/.cache/slotmesh-bazel"
+mount --bind "$4" "$2{HOME}/.cache/slotmesh-bazel"
+"""
+
+# The packages are only unpacked, because their scripts would need an emulator.
+_ARM64_OPTIONS = (
+    "--variant=extract",
+    "--mode=root",
+    "--architectures=arm64,amd64",
+    "--include=base-files,bash,coreutils,dash,gzip,sed,tar,qemu-user-static:amd64",
+)
+# From Linux 6.7 on, a user namespace has its own table of interpreters. Earlier kernels refuse the
+# mount. Neither changes the machine's table.
+_UNSHARE_USER = "unshare --map-root-user --mount"
+_MOUNT_INTERPRETERS = "mount -t binfmt_misc interpreters /mnt"
+_ENTER_EMULATED = f"""
+mkdir "$2{HOME}"
+exec {_UNSHARE_USER} sh -ec '
+  {_MOUNT_INTERPRETERS}
+  sed "s|:/usr|:$2/usr|" "$2/usr/lib/binfmt.d/qemu-aarch64.conf" >/mnt/register
+  {_ENTER}' boot "$@"
 """
 
 
@@ -61,17 +85,17 @@ def _mirror():
     return found[0]
 
 
-def image(version):
+def image(version, options=_OPTIONS):
     """The path of a tar file with Debian `version`. The first call needs the network."""
     require("mmdebstrap")
-    key = hashlib.sha256(repr(_OPTIONS).encode()).hexdigest()[:8]
+    key = hashlib.sha256(repr(options).encode()).hexdigest()[:8]
     path = os.path.join(_CACHE, f"{SUITES[version]}-{key}.tar")
     os.makedirs(_CACHE, exist_ok=True)
     with open(f"{path}.lock", "w", encoding="ascii") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not os.path.exists(path):
             sources = f"deb {_mirror()} {SUITES[version]} main"
-            run([*_UNSHARE, "--mount-proc", "mmdebstrap", *_OPTIONS, "--format=tar",
+            run([*_UNSHARE, "--mount-proc", "mmdebstrap", *options, "--format=tar",
                  SUITES[version], f"{path}.new", sources])
             os.rename(f"{path}.new", path)
     return path
@@ -116,11 +140,31 @@ class Sandbox:
             "bash", "-ec", f"cd; {script}",
         ]
 
-    def run(self, script, user="root", check=True):
-        return run(self.command(script, user), check=check, stdin="").strip()
+    def run(self, script, user="root", check=True, timeout=120):
+        return run(self.command(script, user), timeout, check=check, stdin="").strip()
 
 
-def start(tar, folder):
-    """A Sandbox whose root is a copy of `tar`."""
+class _EmulatedSandbox(Sandbox):
+    def command(self, script, user="root"):
+        assert user == "root", "the user namespace has only one user"
+        return [
+            "nsenter", f"--target={self._pid}", "--user", "--preserve-credentials", "--mount",
+            "--pid", "--root", "--wd", *EMPTY_ENV, "PATH=/usr/local/bin:/usr/bin:/bin",
+            f"HOME={self._home}", "bash", "-ec", f"cd; {script}",
+        ]
+
+
+def start(tar, folder, keep_builds=False):
+    """A Sandbox whose root is a copy of `tar`. `keep_builds` gives Bazel a lasting cache there."""
     os.makedirs(folder)
-    return Sandbox(HOME, _UNPACK, folder, tar)
+    boot = _UNPACK + (_MOUNT_CACHE if keep_builds else "") + _ENTER
+    return Sandbox(HOME, boot, folder, tar, f"{tar}.builds")
+
+
+def start_arm64(folder: str) -> Sandbox:
+    """A Sandbox with a minimal Debian 12 for arm64, whose programs run under qemu-user."""
+    require()
+    if refusal := run(f"{_UNSHARE_USER} {_MOUNT_INTERPRETERS}".split(), check=False):
+        raise unittest.SkipTest(f"no binfmt_misc namespace can be made here: {refusal.strip()}")
+    os.makedirs(folder)
+    return _EmulatedSandbox(HOME, _UNPACK + _ENTER_EMULATED, folder, image(12, _ARM64_OPTIONS))

@@ -30,6 +30,8 @@ FAKES = {
     "bin/npm": "mkdir node_modules",
     "bazel/changes/select_tests": """
         echo a.cc >"$2/paths"; echo //a:test >"$2/targets"; printf "$FILTERS" >"$2/filters" """,
+    "bazel/container/is_needed": "[[ $FOREIGN ]]",
+    "bazel/container/run": "pwd; exit 7",
     "bazel/count_tests": """echo '{"passed": 100, "failed": '$2'}'""",
     "bazel/install_packages": "",
     "bazel/lint": """
@@ -54,7 +56,7 @@ class Checkout(unittest.TestCase):
 
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve() / "checkout"
-        for folder in (".ci", "bin", "bazel/changes", "e2e/clients/search"):
+        for folder in (".ci", "bin", "bazel/changes", "bazel/container", "e2e/clients/search"):
             (self.root / folder).mkdir(parents=True)
         for name in REAL:
             shutil.copy(Path(ROOT, name), self.root / name)
@@ -95,7 +97,8 @@ class StagesTest(Checkout):
         self.assertEqual(self.calls("--build_tests_only .*filters=(.*)"), ["-lint //..."])
         self.assertEqual(self.e2e_runs(), ["--stage=core"])
         others = re.findall(r"\n +(\w+)", self.output.partition("Other stages")[2])
-        self.assertEqual(others, ["lint", "faults", "deploy", "sanitize", "upgrade"])
+        self.assertEqual(others,
+                         ["lint", "faults", "deploy", "sanitize", "upgrade", "platforms", "soak"])
 
     def test_the_stages_of_one_call_overlap_and_have_their_times(self):
         os.mkfifo(self.root / "meeting")  # The linters and e2e/run wait for each other there.
@@ -107,14 +110,37 @@ class StagesTest(Checkout):
 
     def test_nightly_runs_all_stages_and_compiles_alone_without_sanitizers(self):
         self.assertEqual(self.run_script("test --nightly")[0], 0)
-        first, *upgrades, last = self.e2e_runs()
+        first, *upgrades, sanitize, platforms, soak = self.e2e_runs()
         self.assertEqual(first, "--nightly --stage=core --stage=faults --stage=deploy")
-        self.assertEqual(last, "--nightly --stage=core --sanitized")
+        self.assertEqual(sanitize, "--nightly --stage=core --sanitized")
+        self.assertEqual(platforms, "--nightly --stage=platforms")
+        self.assertEqual(soak, "--nightly --stage=soak")
+        self.assertEqual(self.read("tested").split()[-3:], ["sanitized", "ordinary", "ordinary"])
         self.assertTrue(upgrades)
         self.assertEqual(self.calls(r"--stage=upgrade --old-node-binary /releases/(\w+)"),
                          self.calls(r"build_release (\w+)"))
-        for call in self.calls("bazel (?:test|build) .*"):
+        *calls, for_platforms, for_soak = self.calls("bazel (?:test|build) .*")
+        for call in calls:
             self.assertNotEqual("=alone" in call, "=sanitize" in call, call)
+        self.assertNotRegex(for_platforms + for_soak, "=alone|=sanitize")
+
+    def test_nightly_runs_stage_by_stage(self):
+        for words in ("--nightly --stage faults", "--stage faults --nightly"):
+            self.assertEqual(self.run_script(f"test {words}"), (0, "1 passed, 0 failed"))
+            self.assertEqual(self.e2e_runs(), ["--nightly --stage=faults"])
+            self.assertTrue(self.calls("bazel build .*=alone"))
+
+    def test_soak_runs_last_and_needs_only_the_packages_of_core(self):
+        self.assertEqual(self.run_script("test --stage soak core"), (0, "102 passed, 0 failed"))
+        self.assertEqual(self.e2e_runs(), ["--stage=core", "--stage=soak"])
+        self.assertEqual(self.calls(r"\S*packages.txt"), ["bazel/packages.txt", "e2e/packages.txt"])
+
+    def test_another_system_leaves_all_work_to_the_container(self):
+        outcome = self.run_script("test --stage lint", FOREIGN="yes")
+        self.assertEqual(outcome, (7, str(self.root.parent)))
+        self.assertEqual(self.calls("container/run (.*)"), [f"test {self.root}/test --stage lint"])
+        self.assertEqual(self.calls("install"), [])
+        self.assertEqual(self.run_script(".ci/run", FOREIGN="yes"), (7, str(self.root)))
 
     def test_sanitize_tests_its_own_build_and_restores_the_link_even_if_interrupted(self):
         for interrupt, code in (("", 0), ("yes", -signal.SIGINT)):
@@ -126,7 +152,7 @@ class StagesTest(Checkout):
     def test_any_step_that_fails_makes_the_run_fail(self):
         for step in ("=-lint //", "=lint", "-python", "count_tests", "build.*keep_going",
                      "build.*alone //node", "build.*sanitize", "lint --summary", "build_release",
-                     "=faults", "=upgrade", "--sanitized"):
+                     "=faults", "=upgrade", "--sanitized", "=platforms", "=soak"):
             with self.subTest(step):
                 code, last = self.run_script("test --nightly", FAILING=step)
                 self.assertEqual(code, 1)
@@ -137,20 +163,27 @@ class StagesTest(Checkout):
         self.assertEqual(self.calls("e2e/run|npm|kubernetes"), [])
 
     def test_changed_installs_only_for_the_stages_of_its_selection(self):
-        for filters, passed, lists in (("", 110, []), ("a", 111, []), ("deploy", 111, ["deploy"])):
+        for filters, passed, lists in (("", 110, []), ("core", 111, []), ("soak", 110, []),
+                                       ("deploy", 111, ["deploy"])):
             outcome = self.run_script("test --changed main", FILTERS=filters)
             self.assertEqual(outcome, (0, f"{passed} passed, 0 failed"))
-            self.assertEqual(self.calls(r"(\w+)_packages.txt"), lists)
+            self.assertEqual(self.calls(r"e2e/(?!container)(\w+)_packages.txt"), lists)
             self.assertEqual(self.calls("--stage=(faults|deploy)"), lists)
             self.assertEqual(self.calls(r"bazel test .* (\S+)"), ["//a:test"])
 
     def test_wrong_arguments_start_nothing(self):
-        for words in ("--stage", "--stage lint fault", "--stage lint --nightly", "lint",
-                      "--changed a b", "--summary", "--stage @"):
+        for words in ("--stage", "--stage lint fault", "--changed --nightly", "lint",
+                      "--changed a b", "--summary", "--stage @", "--stage lint --changed"):
             self.assertEqual((self.run_script(f"test {words}")[0], self.read("calls")), (2, ""))
 
 
 class ContinuousIntegrationTest(Checkout):
+    def test_the_nightly_workflow_has_every_stage(self):
+        self.run_script("test --help")
+        stages = re.findall(r"\n +(\w+)", self.output.partition("Stages:")[2])
+        workflow = Path(ROOT, ".github/workflows/nightly.yml").read_text()
+        self.assertIn(f"stage: [{', '.join(stages)}]", workflow)
+
     def test_the_last_line_counts_all_stages(self):
         self.assertEqual(self.run_script(".ci/run"), (0, "212 passed, 0 failed"))
         self.assertEqual(self.e2e_runs(), ["--stage=core", "--stage=faults --stage=deploy"])

@@ -1,0 +1,3 @@
+# The container in which other systems than Debian build slotmesh. Bazel builds nothing here.
+
+exports_files(["engine.sh"])
