@@ -4,39 +4,13 @@ import json
 import os
 import shutil
 import signal
-import unittest
 
-from harness import dist, ends, network, roots
+from harness import dist, ends, podman
 from harness.modules import module
 from harness.resp import Connection, RespError
 from harness.suite import E2eTest, slotmesh_only
 from harness.tls import Certificates
 from harness.waits import wait_until
-
-# podman's state, settings and locks live in memory and vanish with the sandbox.
-BOOT = r"""
-mount -t proc proc /proc
-policy=$(cat /etc/containers/policy.json)
-for folder in /var/lib /var/tmp /run /dev/shm /etc/containers; do
-  mount -t tmpfs state "$folder"
-done
-cd /etc/containers
-echo "$policy" >policy.json
-printf '[storage]\ndriver="vfs"\ngraphroot="/var/lib/pod"\nrunroot="/run/pod"\n' >storage.conf
-cat >containers.conf <<END
-[containers]
-default_ulimits=["nofile=$(ulimit -Hn):$(ulimit -Hn)", "nproc=1000:1000"]
-env=["AWS_EC2_METADATA_DISABLED=true"]
-log_driver="k8s-file"
-[network]
-network_config_dir="/run/networks"
-[engine]
-runtime="runc"
-cgroup_manager="cgroupfs"
-events_logger="none"
-END
-exec sh -c "$1"
-"""
 
 
 @slotmesh_only("slotmesh's image")
@@ -44,19 +18,11 @@ class ImageTest(E2eTest):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        roots.require("podman", "runc", "iptables")
         image = dist.built(cls, dist.IMAGE)
-        network.join()
-        cls.host = roots.Sandbox("/run", BOOT)
-        cls.addClassCleanup(cls.host.close)
+        cls.host = podman.start(cls)
         shutil.copy(image, cls.host.path("/run"))
-        cls.load, cls.start = dist.readme_commands()["The container image"]
+        cls.load, cls.start = dist.manual_commands("The container image").splitlines()
         cls.host.run(cls.load)
-        # An empty file system tells a machine that runs no containers from a broken image.
-        probe = cls.host.run("mkdir /run/empty; podman run --rm --rootfs /run/empty /absent",
-                             check=False)
-        if '"/absent"' not in probe:
-            raise unittest.SkipTest(f"podman cannot run containers here: {probe}")
 
     def setUp(self):
         self.addCleanup(self.host.run, "podman rm --all --force --volumes --time 0")
@@ -95,7 +61,7 @@ class ImageTest(E2eTest):
 
         wait_until(lambda: all(map(serves, addresses)), 30, f"a cluster serves at {addresses}")
 
-    def test_the_readme_starts_a_server_that_saves_when_it_stops(self):
+    def test_the_manual_starts_a_server_that_saves_when_it_stops(self):
         for count in (1, 2):
             self.host.run(self.start)
             name = self.podman("ps --quiet")

@@ -1,12 +1,11 @@
-"""./up on clean Debian systems, and the README's commands for developers.
+"""./up on clean Debian systems.
 
-A stand-in for Bazel delivers the programs of the archive, because a real build takes too long.
+A stand-in for Bazel delivers the programs of the archive. test_platforms.py has the real builds.
 """
 
 import glob
 import os
 import shutil
-import unittest
 
 from harness import dist, roots
 from harness.clean_system import CleanSystem
@@ -29,15 +28,6 @@ ln -sf "$PWD"/slotmesh-*/bin/slotmesh bazel-bin/admin
 """
 
 
-class ReadmeTest(unittest.TestCase):
-    def test_each_block_of_the_first_screen_has_a_test(self):
-        """The tests are in this file, test_archive.py, test_debian_package.py and test_image.py."""
-        self.assertEqual(
-            list(dist.readme_commands()),
-            ["From the sources", "The archive", "The Debian package", "The container image"],
-        )
-
-
 class _Up(CleanSystem):
     """The tests for one version of Debian."""
 
@@ -46,7 +36,8 @@ class _Up(CleanSystem):
     def setUp(self):
         super().setUp()
         home = self.root.path(roots.HOME)
-        for name in ("up", "bazel/binaries.sh", "bazel/install_packages", *LISTS):
+        for name in ("up", "bazel/binaries.sh", "bazel/container/is_needed",
+                     "bazel/install_packages", *LISTS):
             os.makedirs(os.path.dirname(f"{home}/{name}"), exist_ok=True)
             shutil.copy(f"{ROOT}/{name}", f"{home}/{name}")
 
@@ -68,14 +59,14 @@ class _Up(CleanSystem):
 class Debian12UpTest(_Up, E2eTest):
     debian = 12
 
-    def test_the_readme_builds_and_starts_a_cluster(self):
+    def test_it_builds_and_starts_a_cluster(self):
         write_file(self.root.path("/usr/local/bin/bazel"), BAZEL)
         self.root.run("chmod +x /usr/local/bin/bazel; echo bash >bazel/packages.txt")
-        up, *clients = dist.readme_commands()["From the sources"]
-        self.assertRegex(self.shell(up), r"(?s)takes about \d+ minutes.*\[1 / 2\].*build took")
+        self.assertRegex(self.shell("./up"), r"(?s)about \d+ minutes.*\[1 / 2\].*build took")
         # The system has no redis-cli. This machine's is in the same network.
-        self.assertEqual([run(["sh", "-c", line]) for line in clients], ["OK\n", "OK\n"])
-        again = self.shell(up)
+        for port in (7000, 27000):
+            self.assertEqual(run(["redis-cli", "-c", "-p", port, "set", "a", 1]), "OK\n")
+        again = self.shell("./up")
         self.assertNotIn("first build", again)
         self.assertEqual((again.count("redis-cli -c"), again.count("Stop it")), (1, 1))
         self.assertIn("7005", self.shell(f"{again.rpartition(': ')[2]}; slotmesh status"))
