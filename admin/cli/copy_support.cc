@@ -8,6 +8,7 @@
 #include "admin/session/advice.h"
 #include "admin/session/connect.h"
 #include "node/resp/numbers.h"
+#include "slots/base/plain_text.h"
 
 namespace slotmesh::admin {
 
@@ -31,6 +32,14 @@ int FailCopy(const Invocation& cli, const absl::Status& error) {
   if (CauseOf(error) != Cause::kReadOnly) return cli.Fail(error);
   return cli.Fail(WithAdvice(absl::FailedPreconditionError(error.message()),
                              "The destination is a replica. Name its primary."));
+}
+
+int FailForIndexes(const Invocation& cli, const std::vector<std::string>& failures) {
+  if (failures.empty()) return kExitOk;
+  for (const std::string& failure : failures) cli.environment.err(PrintableText(failure) + "\n");
+  cli.environment.err(absl::StrCat("slotmesh: the destination lacks ", failures.size(),
+                                   " of the search indexes. That does not affect the keys.\n"));
+  return kExitFailed;
 }
 
 absl::StatusOr<uint64_t> ParseRateLimit(const std::string& text) {

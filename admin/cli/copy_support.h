@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "admin/cli/invocation.h"
@@ -30,6 +31,9 @@ class CopyLine {
 
 // As Invocation::Fail(), with advice for a destination that is a replica.
 int FailCopy(const Invocation& cli, const absl::Status& error);
+
+// Ends a copy whose result is printed. Prints IndexReport::failures, and returns the exit code.
+int FailForIndexes(const Invocation& cli, const std::vector<std::string>& failures);
 
 // The bytes per second that --rate-limit gives. 0, which means no limit, for an empty text.
 absl::StatusOr<uint64_t> ParseRateLimit(const std::string& text);

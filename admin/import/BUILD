@@ -10,6 +10,7 @@ cc_folder(
         "//node/codec",
         "//node/data",
         "//node/extensions",
+        "//node/json",
         "//node/persist",
         "//node/resp",
         "//node/search/parser",

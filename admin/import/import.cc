@@ -72,7 +72,7 @@ class ImportRun {
   EchoGuard guard_{source_, destination_, options_.id};
   LibraryCopy libraries_{options_.destination, options_.replace || options_.mirror};
   bool mirrors_libraries_ = false;
-  std::vector<node::StoredIndex> indexes_;  // Of the source, at the last SyncIndexes().
+  std::vector<node::StoredIndex> indexes_;  // Those that SyncIndexes() has copied.
   EvictionWatch evictions_;
   bool stops_at_evictions_ = false;  // Until the end of the first copy.
   ShardCopies copies_{options_, source_, rate_};
@@ -112,20 +112,22 @@ absl::Status ImportRun::Begin() {
 
 // Runs before the keys arrive, so that queries need not wait at the switch, and again at the end.
 void ImportRun::SyncIndexes() {
-  const auto before = std::exchange(indexes_, ReadIndexes(source_, &result_.indexes));
-  for (const node::StoredIndex& index : indexes_) {
-    if (std::ranges::count(before, index) > 0) continue;
+  if (options_.without_indexes) return;
+  for (const node::StoredIndex& index : ReadIndexes(source_, &result_.indexes)) {
+    if (std::ranges::count(indexes_, index) > 0) continue;
     if (options_.exports) {
       AdviseIndex(index, &result_.indexes);
       continue;
     }
     const bool is_copy =
         result_.indexes.created.contains(DescribeIndex(index, options_.destination));
-    CopyIndex(
+    const bool copied = CopyIndex(
         index, options_.destination,
         {.replace = options_.replace || options_.mirror || is_copy, .dry_run = options_.dry_run},
         &result_.indexes);
+    if (copied) indexes_.push_back(index);
   }
+  progress_.index_failures = result_.indexes.failures;
 }
 
 // The verifier would find this out only after the first copy.

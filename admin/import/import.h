@@ -39,6 +39,7 @@ struct ImportOptions {
   bool mirror = false;            // The destination loses them, which needs `accept_data_loss`.
   bool accept_data_loss = false;  // Also allows evictions.
   bool verify = false;
+  bool without_indexes = false;
   uint64_t bytes_per_second = 0;  // Of reading the source. 0 means no limit.
   bool dry_run = false;           // Only checks both sides, and predicts `copied` and `removed`.
 };
@@ -59,7 +60,8 @@ struct ImportProgress {
   Proof proof = Proof::kNone;
   uint64_t compared = 0;
   uint64_t differing = 0;
-  std::string differing_key;  // An example.
+  std::string differing_key;                // An example.
+  std::vector<std::string> index_failures;  // See IndexReport. The end retries them.
 };
 
 struct ImportResult {

@@ -33,9 +33,8 @@ absl::StatusOr<std::vector<std::string>> ReadDefinition(RespClient& client,
   return DefinitionOfInfo(name, info);
 }
 
-void WarnAboutIndex(std::string warning, IndexReport* report) {
-  if (std::ranges::count(report->warnings, warning) == 0)
-    report->warnings.push_back(std::move(warning));
+void AddSentence(std::string sentence, std::vector<std::string>* sentences) {
+  if (std::ranges::count(*sentences, sentence) == 0) sentences->push_back(std::move(sentence));
 }
 
 std::string IndexInDatabase(const std::string& name, int database) {
@@ -66,7 +65,7 @@ absl::StatusOr<std::set<int>> DatabasesWithIndexes(const CopySide& source, RespC
 }
 
 absl::Status ReadAllIndexes(const CopySide& source, std::vector<node::StoredIndex>* indexes,
-                            IndexReport* report) {
+                            std::vector<std::string>* failures) {
   const std::vector<HostPort> primaries = source.Primaries();
   ASSIGN_OR_RETURN(RespClient client,
                    source.open()(primaries.empty() ? source.seed() : primaries[0]));
@@ -85,10 +84,9 @@ absl::Status ReadAllIndexes(const CopySide& source, std::vector<node::StoredInde
       if (words.ok()) {
         indexes->push_back({database, {*std::move(words)}});
       } else {
-        WarnAboutIndex(
-            absl::StrCat("Cannot recreate ", IndexInDatabase(name.text, database), ": ",
-                         words.status().message(), ". Create a replacement with FT.CREATE."),
-            report);
+        failures->push_back(absl::StrCat("Cannot recreate ", IndexInDatabase(name.text, database),
+                                         ": ", words.status().message(),
+                                         ". Create a replacement with FT.CREATE."));
       }
     }
   }
@@ -131,17 +129,21 @@ absl::StatusOr<bool> WriteIndex(const node::StoredIndex& index,
 
 std::vector<node::StoredIndex> ReadIndexes(const CopySide& source, IndexReport* report) {
   std::vector<node::StoredIndex> indexes;
-  if (const absl::Status read = ReadAllIndexes(source, &indexes, report); !read.ok()) {
-    WarnAboutIndex(
+  std::vector<std::string> failures;
+  if (const absl::Status read = ReadAllIndexes(source, &indexes, &failures); read.ok()) {
+    report->failures.clear();
+  } else {
+    AddSentence(
         absl::StrCat("Search indexes may be missing, because the source does not list them: ",
                      read.message(), "."),
-        report);
+        &report->warnings);
   }
+  for (std::string& failure : failures) AddSentence(std::move(failure), &report->failures);
   if (!indexes.empty()) {
-    WarnAboutIndex(
+    AddSentence(
         "FT.INFO shows no aliases of search indexes. Add them with FT.ALIASADD. That of RediSearch "
         "also omits EF_RUNTIME, EPSILON, PHONETIC, TEMPORARY and synonyms.",
-        report);
+        &report->warnings);
   }
   return indexes;
 }
@@ -152,7 +154,7 @@ std::string DescribeIndex(const node::StoredIndex& index,
          (destination.one_server ? " of " + destination.name : "");
 }
 
-void CopyIndex(const node::StoredIndex& index, const ClusterWriter::Environment& destination,
+bool CopyIndex(const node::StoredIndex& index, const ClusterWriter::Environment& destination,
                IndexCopyOptions options, IndexReport* report) {
   const absl::Time end = destination.now() + kIndexPatience;
   absl::StatusOr<bool> created = WriteIndex(index, destination, options);
@@ -161,20 +163,22 @@ void CopyIndex(const node::StoredIndex& index, const ClusterWriter::Environment&
     created = WriteIndex(index, destination, options);
   }
   if (!created.ok()) {
-    WarnAboutIndex(absl::StrCat("Cannot recreate ", DescribeIndex(index, destination), ": ",
-                                created.status().message(),
-                                ". Its definition is: ", IndexCommandLines(index.record)),
-                   report);
+    const bool kept = options.may_keep && absl::IsAlreadyExists(created.status());
+    AddSentence(absl::StrCat("Cannot recreate ", DescribeIndex(index, destination), ": ",
+                             created.status().message(),
+                             ". Its definition is: ", IndexCommandLines(index.record)),
+                kept ? &report->warnings : &report->failures);
   } else if (*created) {
     report->created.insert(DescribeIndex(index, destination));
   }
+  return created.ok();
 }
 
 void AdviseIndex(const node::StoredIndex& index, IndexReport* report) {
-  WarnAboutIndex(
+  AddSentence(
       absl::StrCat("If the destination lacks ", IndexInDatabase(index.name(), index.database),
                    ", run: ", IndexCommandLines(index.record)),
-      report);
+      &report->warnings);
 }
 
 }  // namespace slotmesh::admin

@@ -1,6 +1,7 @@
 // Reads the search indexes of a server, and creates them on another.
 //
-// An index holds no data of its own, so a failure is a warning that says what to do. Calls block.
+// An index holds no data of its own, so a failure does not stop the copy of the keys. The tool
+// reports it at the end, and exits with an error. Calls block.
 #ifndef SLOTMESH_ADMIN_IMPORT_INDEX_COPY_H_
 #define SLOTMESH_ADMIN_IMPORT_INDEX_COPY_H_
 
@@ -17,19 +18,21 @@ namespace slotmesh::admin {
 struct IndexReport {
   std::set<std::string> created;      // Such as `the search index "shop" of database 1`.
   std::vector<std::string> warnings;  // Sentences.
+  std::vector<std::string> failures;  // A sentence for each index that the destination lacks.
 };
 
-// Returns the indexes that FT._LIST and FT.INFO show, and warns of those that built-in search
-// cannot have. Neither command shows aliases.
+// Returns the indexes that FT._LIST and FT.INFO show, which omit aliases. Once the source has
+// listed them, the report's failures are those that built-in search cannot have.
 std::vector<node::StoredIndex> ReadIndexes(const CopySide& source, IndexReport* report);
 
 struct IndexCopyOptions {
   bool replace = false;  // Drops a different index of the same name, but not its documents.
   bool dry_run = false;
+  bool may_keep = false;  // Without `replace`, a different index is a warning and no failure.
 };
 
-// Creates the index and its aliases, unless the destination has them.
-void CopyIndex(const node::StoredIndex& index, const ClusterWriter::Environment& destination,
+// Creates the index and its aliases, unless the destination has them. False if that fails.
+bool CopyIndex(const node::StoredIndex& index, const ClusterWriter::Environment& destination,
                IndexCopyOptions options, IndexReport* report);
 // Only warns with the commands that create the index.
 void AdviseIndex(const node::StoredIndex& index, IndexReport* report);

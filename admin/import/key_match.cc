@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "absl/strings/match.h"
+#include "admin/import/excess_digits.h"
 #include "node/codec/dump.h"
 #include "node/codec/rdb_format.h"
 #include "node/codec/rdb_reader.h"
@@ -11,6 +12,7 @@
 #include "node/data/hash.h"
 #include "node/data/hyperloglog.h"
 #include "node/extensions/families.h"
+#include "node/json/json_type.h"
 #include "node/types/hash.h"
 #include "node/types/load_value.h"
 #include "node/types/stream.h"
@@ -40,6 +42,7 @@ struct ValueSummary {
   std::optional<uint64_t> module_type;  // TypeId::NameBits() of a value in a module's form.
   uint64_t content = 0;                 // A digest. The kind kModule has none.
   uint64_t groups = 0;
+  uint64_t excess_digits = 0;  // `content` has the numbers of a JSON document only as loaded.
   bool expires_whole = false;  // A hash whose fields are all about to expire.
 };
 
@@ -113,6 +116,11 @@ std::optional<ValueSummary> SummarisePayload(std::string_view payload, int64_t h
     (*object)->type->Free(*object);
   }
   if (has_type_id) summary.module_type = node::TypeId::NameBits(type_id);
+  if (has_type_id && object.ok()) {
+    std::string scratch;
+    if (const auto text = node::ReadJsonText(node::RdbReader(value->body), &scratch))
+      summary.excess_digits = HashOfExcessDigits(*text);
+  }
   return summary;
 }
 
@@ -131,6 +139,7 @@ KeyMatch MatchValues(std::string_view source, std::string_view destination, int6
     return KeyMatch::kSameType;
   if (wanted->kind != held->kind) return KeyMatch::kOtherType;
   if (wanted->content != held->content) return KeyMatch::kOtherValue;
+  if (wanted->excess_digits != held->excess_digits) return KeyMatch::kRounded;
   return wanted->groups == held->groups ? KeyMatch::kEqual : KeyMatch::kOtherGroups;
 }
 
@@ -173,6 +182,8 @@ const char* KeyMatchName(KeyMatch match) {
       return "deadline";
     case KeyMatch::kOtherGroups:
       return "groups";
+    case KeyMatch::kRounded:
+      return "rounded";
   }
   return "equal";
 }

@@ -32,6 +32,7 @@ enum class KeyMatch : uint8_t {
   kOtherValue,
   kOtherDeadline,
   kOtherGroups,  // Only what tracking does not report: a stream's groups or counters.
+  kRounded,      // Two JSON documents differ only in digits that a double cannot hold.
 };
 
 inline bool IsDifference(KeyMatch match) {

@@ -54,6 +54,13 @@ class KeyMatchTest : public testing::Test {
     return Payload(node::StreamType().RdbTypeOf(stream),
                    [&](node::RdbWriter& writer) { node::StreamType().Serialise(stream, writer); });
   }
+  static std::string OfJson(int version, std::string_view bytes) {
+    return Payload(Form::kModule2, [&](node::RdbWriter& writer) {
+      writer.Length(node::TypeId::Of("ReJSON-RL", version));
+      node::ItemWriter(writer).Text(bytes);
+      node::ItemWriter(writer).End();
+    });
+  }
   static std::string OfModule(uint64_t id, const char* content) {
     return Payload(Form::kModule2, [&](node::RdbWriter& writer) {
       writer.Length(id);
@@ -121,18 +128,27 @@ TEST_F(KeyMatchTest, ComparesDifferentPayloadsOfModulesByType) {
 }
 
 TEST_F(KeyMatchTest, ComparesJsonByContentsInEveryKnownVersion) {
-  const auto document = [](int version, std::string_view bytes) {
-    return Payload(Form::kModule2, [&](node::RdbWriter& writer) {
-      writer.Length(node::TypeId::Of("ReJSON-RL", version));
-      node::ItemWriter(writer).Text(bytes);
-      node::ItemWriter(writer).End();
-    });
-  };
-  const std::string cbor = document(4, "\x82\x01\xf5");
-  EXPECT_EQ(Match(cbor, document(3, "[1, true]")), KeyMatch::kEqual);
-  EXPECT_EQ(Match(cbor, document(3, "[2, true]")), KeyMatch::kOtherValue);
-  EXPECT_EQ(Match(cbor, document(99, "unknown")), KeyMatch::kSameType);
+  const std::string cbor = OfJson(4, "\x82\x01\xf5");
+  EXPECT_EQ(Match(cbor, OfJson(3, "[1, true]")), KeyMatch::kEqual);
+  EXPECT_EQ(Match(cbor, OfJson(3, "[2, true]")), KeyMatch::kOtherValue);
+  EXPECT_EQ(Match(cbor, OfJson(99, "unknown")), KeyMatch::kSameType);
   EXPECT_EQ(Match(cbor, OfModule(1024, "a")), KeyMatch::kOtherType);
+}
+
+TEST_F(KeyMatchTest, NoticesJsonNumbersThatWereRounded) {
+  const auto match = [&](std::string_view source, std::string_view destination) {
+    return Match(OfJson(3, source), OfJson(3, destination));
+  };
+  EXPECT_EQ(match("[3.14159265358979323846]", "[3.141592653589793]"), KeyMatch::kRounded);
+  EXPECT_EQ(match("18446744073709551617", "1.8446744073709552e19"), KeyMatch::kRounded);
+  EXPECT_EQ(match("-9007199254740993.0", "-9007199254740992.0"), KeyMatch::kRounded);
+  EXPECT_EQ(match(R"({"\\":1e-400})", R"({"\\":0.0})"), KeyMatch::kRounded);
+  EXPECT_EQ(match("[1e-400,0.0]", "[0.0,1e-400]"), KeyMatch::kRounded);
+  EXPECT_EQ(match("[1.50, 1E+2, 0.10000000000000001, 0.00, 18446744073709551615]",
+                  "[1.5,100.0,0.1,0.0,18446744073709551615]"),
+            KeyMatch::kEqual);
+  EXPECT_EQ(match("[ 3.14159265358979323846]", "[3.14159265358979323846]"), KeyMatch::kEqual);
+  EXPECT_EQ(match(R"("\"1e-400")", R"("\"1\u0065-400")"), KeyMatch::kEqual);
 }
 
 TEST_F(KeyMatchTest, ADamagedPayloadNeverEqualsAnotherValue) {

@@ -54,9 +54,11 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   absl::Status done =
       options.dry_run ? libraries.Check(notes->libraries) : libraries.Sync(notes->libraries);
   if (!done.ok()) return done;
-  counts.indexes.warnings = notes->index_warnings;
-  for (const node::StoredIndex& index : notes->indexes)
-    CopyIndex(index, cluster, {options.replace, options.dry_run}, &counts.indexes);
+  if (!options.without_indexes) {
+    counts.indexes.warnings = notes->index_warnings;
+    for (const node::StoredIndex& index : notes->indexes)
+      CopyIndex(index, cluster, {options.replace, options.dry_run}, &counts.indexes);
+  }
   if (options.dry_run) return counts;
   absl::StatusOr<CopySide> destination = CopySide::Open(cluster.member, cluster.open);
   if (!destination.ok()) return destination.status();

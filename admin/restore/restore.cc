@@ -294,7 +294,8 @@ absl::Status Restorer::WriteKeys(KeyBatches::GoOn go_on) {
 }
 
 void Restorer::CreateIndexes() {
-  const IndexCopyOptions options{options_.replace, options_.dry_run};
+  const IndexCopyOptions options{
+      .replace = options_.replace, .dry_run = options_.dry_run, .may_keep = true};
   IndexReport indexes;
   for (const auto& [index, whole] : keys_.ChosenIndexes()) {
     if (whole == nullptr || !target_.takes_whole_databases()) {
@@ -306,6 +307,7 @@ void Restorer::CreateIndexes() {
     }
   }
   report_.indexes += indexes.created.size();
+  report_.index_failures = std::move(indexes.failures);
   std::ranges::move(indexes.warnings, std::back_inserter(report_.warnings));
   for (const SavedKeys::File& file : keys_.files())
     std::ranges::copy(file.notes.index_warnings, std::back_inserter(report_.warnings));

@@ -42,8 +42,9 @@ struct RestoreReport {
   uint64_t users = 0;
   std::vector<std::string> settings;  // Their names.
   std::vector<backup::RequiredModule> required_modules;
-  std::vector<std::string> kept;      // See ConfigPlan.
-  std::vector<std::string> warnings;  // Sentences.
+  std::vector<std::string> kept;            // See ConfigPlan.
+  std::vector<std::string> warnings;        // Sentences.
+  std::vector<std::string> index_failures;  // See IndexReport.
 };
 
 // A cluster's ordinary port gets all databases. Any other target gets either the ordinary ones, or

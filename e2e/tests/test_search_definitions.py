@@ -8,6 +8,7 @@ from collections.abc import Callable
 from typing import Any
 
 from harness.backups import QUICK, BackupTest
+from harness.copies import READY, RunningCopy
 from harness.node import Node
 from harness.resp import RespError
 from harness.shared_config import SECONDS
@@ -99,15 +100,45 @@ class StandaloneIndexesTest(BackupTest):
         self.assertEqual(count(self.in_database(target, 1), "shop"), 1)
         self.assertIn(rich, self.tool("export", source.address, "--once", "--replace", node=target))
 
+    def test_a_copy_that_cannot_create_one_fails_but_brings_the_keys(self) -> None:
+        source, target = self.standalone(), self.standalone()
+        fill(source.call)
+        source.call("SAVE")
+        path = os.path.join(source.folder, "dump.rdb")
+        target.call("ACL", "SETUSER", "default", "-ft.create")
+        live = ("import", source.address, "--once")
+        for words in (live, ("import", path), ("restore", path)):
+            self.assertIn("FT.CREATE shop", self.tool(*words, node=target, code=1))
+            self.assertEqual(target.call("DEL", "p:1"), 1)
+        result = self.json(*live, "--verify", node=target, code=1)
+        self.assertEqual((result["verified"], len(result["index_failures"])), (False, 1))
+        for words in (live, ("import", path)):
+            self.tool(*words, "--replace", "--without-indexes", node=target)
+
+    def test_an_import_names_a_missing_one_at_once_and_retries_it_at_the_end(self) -> None:
+        source, target = self.standalone(), self.standalone()
+        fill(source.call)
+        target.call("FT.CREATE", "shop", "SCHEMA", "price", "NUMERIC")
+        self.tool("import", source.address, "--dry-run", node=target, code=1)
+        tool = RunningCopy(self.settings, self.home, "import", source.address, "--verify",
+                           "--node", target.address)
+        self.addCleanup(tool.stop)
+        tool.await_text(READY)
+        self.assertIn("Cannot recreate", tool.log())
+        target.call("FT.DROPINDEX", "shop")
+        self.assertEqual(tool.stop(), 0, tool.log())
+        wait_until(lambda: count(target.call, "shop") == 1, SECONDS, "the key is indexed")
+
     def test_a_file_replaces_a_different_index_only_on_request(self) -> None:
         source, target = self.standalone(), self.standalone()
         fill(source.call)
         source.call("SAVE")
         path = os.path.join(source.folder, "dump.rdb")
-        for verb in ("restore", "import"):
+        for verb, code in (("restore", 0), ("import", 1)):
             target.call("FLUSHALL")
             target.call("FT.CREATE", "shop", "SCHEMA", "price", "NUMERIC")
-            self.assertIn("keeps another of that name", self.tool(verb, path, node=target))
+            self.assertIn("keeps another of that name",
+                          self.tool(verb, path, node=target, code=code))
             self.assertEqual(count(target.call, "shop", "@price:[5 5]"), 1)
             self.tool(verb, path, "--replace", node=target)
             self.assertEqual(count(target.call), 1)

@@ -161,4 +161,13 @@ namespace slotmesh::node {
 
 const ExtensionType& JsonType() { return json::kDocumentType; }
 
+std::optional<std::string_view> ReadJsonText(RdbReader reader, std::string* scratch) {
+  uint64_t id = 0;
+  std::string_view text;
+  const bool is_text = reader.Length(&id) &&
+                       id == TypeId::Of(JsonType().name(), json::kTextVersion) &&
+                       ItemReader(reader).String(&text, scratch);
+  return is_text ? std::optional(text) : std::nullopt;
+}
+
 }  // namespace slotmesh::node

@@ -5,11 +5,20 @@
 #ifndef SLOTMESH_NODE_JSON_JSON_TYPE_H_
 #define SLOTMESH_NODE_JSON_JSON_TYPE_H_
 
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "node/codec/rdb_reader.h"
 #include "node/types/extension_type.h"
 
 namespace slotmesh::node {
 
 const ExtensionType& JsonType();
+
+// The text of a stored document, as its writer spelled it. `reader` is at a module value's type id.
+// Absent for another type or encoding. The result may point into *scratch.
+std::optional<std::string_view> ReadJsonText(RdbReader reader, std::string* scratch);
 
 }  // namespace slotmesh::node
 

@@ -58,6 +58,7 @@ struct RestoreOutput {
     }
   }
 
+  std::vector<std::string> index_failures;
   std::string text;
   Json json = {{"warnings", Json::array()}};
 };
@@ -118,6 +119,8 @@ void DescribeRestore(const RestoreReport& report, const RestoreOptions& options,
     absl::StrAppend(&out->text, "Required module: ", PrintableText(module.name), ".\n");
   }
   out->Warn(report.warnings);
+  out->index_failures = report.index_failures;
+  out->json["index_failures"] = report.index_failures;
   out->json["kept"] = report.kept;
   if (report.kept.empty()) return;
   absl::StrAppend(&out->text, "Without --replace, the destination keeps its own ",
@@ -154,7 +157,7 @@ class RestoreRun {
     line_.Close();
     if (!done.ok()) return FailCopy(cli_, done);
     cli_.environment.out(cli_.json ? Dump(out_.json) : out_.text);
-    return kExitOk;
+    return FailForIndexes(cli_, out_.index_failures);
   }
 
  private:

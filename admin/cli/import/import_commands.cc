@@ -37,10 +37,11 @@ std::vector<std::string> NotesOfForecast(const std::string& evicted) {
   return {"warning: " + evicted};
 }
 
-DryRun WithIndexSteps(DryRun run, const IndexReport& indexes) {
+int ShowWithIndexes(const Invocation& cli, DryRun run, const IndexReport& indexes) {
   for (const std::string& index : indexes.created) run.steps.push_back("create " + index);
   for (const std::string& warning : indexes.warnings) run.notes.push_back("warning: " + warning);
-  return run;
+  run.Show(cli);
+  return FailForIndexes(cli, indexes.failures);
 }
 
 int RunImportFile(const Invocation& cli, const ImportArguments& args) {
@@ -63,10 +64,10 @@ int RunImportFile(const Invocation& cli, const ImportArguments& args) {
   line.Close();
   if (!done.ok()) return FailCopy(cli, done.status());
   if (cli.dry_run)
-    return WithIndexSteps({{StrCat("copy ", Counted(done->copied, "key"), " from ", args.other)},
-                           NotesOfForecast(done->eviction_forecast)},
-                          done->indexes)
-        .Show(cli);
+    return ShowWithIndexes(cli,
+                           {{StrCat("copy ", Counted(done->copied, "key"), " from ", args.other)},
+                            NotesOfForecast(done->eviction_forecast)},
+                           done->indexes);
   if (done->evicted > 0)
     cli.environment.err(absl::StrCat("Warning: ", DescribeEvictions(done->evicted), ".\n"));
   for (const std::string& warning : done->replica_warnings)
@@ -76,9 +77,9 @@ int RunImportFile(const Invocation& cli, const ImportArguments& args) {
     cli.ForText().out("Created " + index + ".\n");
   cli.environment.out(
       cli.json ? absl::StrFormat("{\"copied\": %d, \"expired\": %d}\n", done->copied, done->expired)
-               : absl::StrFormat("Copied %d keys from %s, and left out %d that had expired.\n",
-                                 done->copied, args.other, done->expired));
-  return kExitOk;
+               : absl::StrFormat("Copied %s from %s, and left out %d that had expired.\n",
+                                 Counted(done->copied, "key"), args.other, done->expired));
+  return FailForIndexes(cli, done->indexes.failures);
 }
 
 absl::StatusOr<ImportOptions> ResolveImportOptions(const Invocation& cli,
@@ -114,7 +115,7 @@ DryRun DescribeCopy(const ImportOptions& options, const ImportResult& result) {
   if (result.removed > 0)
     run.steps.push_back(StrCat("delete ", Counted(result.removed, "key"), " from ", destination));
   if (!options.once) run.steps.emplace_back("copy all changes until Ctrl-C");
-  return WithIndexSteps(std::move(run), result.indexes);
+  return run;
 }
 
 int RunCopy(const Invocation& cli, const ImportArguments& args) {
@@ -128,8 +129,17 @@ int RunCopy(const Invocation& cli, const ImportArguments& args) {
   const Invocation text_cli{cli.connect, text};
   CopyLine line(options->verify ? text_cli : cli);
   std::set<std::string> named;
+  bool has_reported = false;
   const absl::StatusOr<ImportResult> result = Import(*options, [&](const ImportProgress& progress) {
     const bool interrupted = cli.environment.interrupted();
+    // The operator must learn this before the writers stop.
+    if (!std::exchange(has_reported, true) && !progress.index_failures.empty()) {
+      for (const std::string& failure : progress.index_failures)
+        cli.environment.err(PrintableText(failure) + "\n");
+      cli.environment.err(
+          "Unless that changes, the copy ends with exit code 1. --without-indexes skips all "
+          "indexes.\n");
+    }
     for (const std::string& key : progress.busy_keys) {
       if (!named.insert(key).second) continue;
       line.Close();
@@ -141,7 +151,8 @@ int RunCopy(const Invocation& cli, const ImportArguments& args) {
     return !interrupted;
   });
   line.Close();
-  if (result.ok() && cli.dry_run) return DescribeCopy(*options, *result).Show(cli);
+  if (result.ok() && cli.dry_run)
+    return ShowWithIndexes(cli, DescribeCopy(*options, *result), result->indexes);
   return result.ok() ? ReportImport(cli, *options, *result) : FailCopy(cli, result.status());
 }
 
@@ -191,6 +202,9 @@ void AddCopyFlags(ImportOptions* flags, std::vector<Option>* options) {
        {.name = "--accept-data-loss",
         .value = &flags->accept_data_loss,
         .help = "Let the destination evict keys, and --mirror delete what the source lacks"},
+       {.name = "--without-indexes",
+        .value = &flags->without_indexes,
+        .help = "Leave out the search indexes"},
        {.name = "--verify",
         .value = &flags->verify,
         .help = "Compare both sides, and fail unless they are equal at the end"}});

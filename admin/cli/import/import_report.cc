@@ -1,5 +1,6 @@
 #include "admin/cli/import/import_report.h"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 #include <vector>
@@ -8,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "admin/cli/copy_support.h"
 #include "admin/import/evictions.h"
 #include "admin/view/json_output.h"
 #include "slots/base/plain_text.h"
@@ -47,6 +49,11 @@ std::string DifferencesText(const Differences& found) {
   for (const auto& [name, match] : found.libraries) {
     absl::StrAppendFormat(&text, "  %-9s the function library '%s'\n", KeyMatchName(match),
                           PrintableText(name));
+  }
+  if (std::ranges::count(found.examples, KeyMatch::kRounded, &ComparedKey::match) > 0) {
+    text +=
+        "A rounded JSON document had a number that fits neither a 64-bit integer nor a double.\n"
+        "Store such numbers as strings, or copy without --verify.\n";
   }
   return text;
 }
@@ -141,6 +148,7 @@ int ReportImport(const Invocation& cli, const ImportOptions& options, const Impo
   warnings.insert(warnings.end(), result.indexes.warnings.begin(), result.indexes.warnings.end());
   for (const std::string& warning : warnings) cli.environment.err(warning + "\n");
   const Differences found = result.differences.value_or(Differences());
+  const bool has_indexes = result.indexes.failures.empty();
   const bool verified = options.verify && found.empty() && !result.late_write.has_value();
   std::string text;
   if (result.removed > 0)
@@ -149,19 +157,26 @@ int ReportImport(const Invocation& cli, const ImportOptions& options, const Impo
   if (!found.empty()) {
     text += DifferencesText(found);
   } else if (verified) {
-    text += "Verified: the destination has the source's data.\n";
-  } else if (doubts.empty()) {
+    text += has_indexes ? "Verified: the destination has the source's data.\n"
+                        : "The destination has the source's keys.\n";
+  } else if (doubts.empty() && has_indexes) {
     text += options.exports
                 ? "The destination has what the cluster had when it was last written to.\n"
                 : "The cluster has what the source had when it was last written to.\n";
   }
-  Json json = {{"copied", result.copied},    {"changed", result.changed},
-               {"removed", result.removed},  {"evicted", result.evicted},
-               {"followed", result.tracked}, {"still_written", result.late_write.has_value()},
-               {"verified", verified},       {"warnings", warnings}};
+  Json json = {{"copied", result.copied},
+               {"changed", result.changed},
+               {"removed", result.removed},
+               {"evicted", result.evicted},
+               {"followed", result.tracked},
+               {"still_written", result.late_write.has_value()},
+               {"verified", verified && has_indexes},
+               {"warnings", warnings}};
   json["indexes"] = result.indexes.created.size();
+  json["index_failures"] = result.indexes.failures;
   if (options.verify) json["differences"] = DifferencesJson(found);
   cli.environment.out(cli.json ? DumpOnOneLine(json) + "\n" : text);
+  if (!has_indexes) return FailForIndexes(cli, result.indexes.failures);
   return options.verify && !verified ? kExitFailed : kExitOk;
 }
 
