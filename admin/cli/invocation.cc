@@ -9,6 +9,7 @@
 #include "admin/session/choose.h"
 #include "admin/session/node_url.h"
 #include "admin/store/store_failure.h"
+#include "slots/database_text.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -30,6 +31,19 @@ int ExitCodeOf(const absl::Status& status) {
     default:
       return kExitFailed;
   }
+}
+
+// A member that dies cannot say how far its plan has come.
+absl::Status WithMovedSoFar(const absl::Status& error, const wire::Progress& last) {
+  const bool was_moving =
+      last.phase() == "move" || last.phase() == "database" || !last.plan().empty();
+  if (!was_moving || !IsUnreachable(error)) return error;
+  const std::string moved = slots::DescribeOwned(static_cast<int>(last.slots_done()),
+                                                 static_cast<int>(last.databases_done()));
+  return WithAdvice(
+      error, absl::StrCat("By the last report, ", moved,
+                          " had moved. The running move may still finish.\n"
+                          "Run slotmesh status on another member before you repeat the command."));
 }
 
 }  // namespace
@@ -80,10 +94,10 @@ int Invocation::Fail(const absl::Status& status) const {
   } else if (cause == Cause::kNoPermission) {
     code = kExitRefused;
     advice = "Grant that right with ACL SETUSER, or name another user.";
-  } else if (advice.empty() &&
-             (cause == Cause::kCertificateUntrusted || cause == Cause::kCertificateExpired)) {
+  } else if (cause == Cause::kCertificateUntrusted || cause == Cause::kCertificateExpired) {
     if (code == kExitUnreachable) code = kExitRefused;
-    advice = "Check that --tls-ca names the authority of the node's certificate.";
+    if (advice.empty())
+      advice = "Check that --tls-ca names the authority of the node's certificate.";
   } else if (advice.empty() && absl::IsDeadlineExceeded(status)) {
     advice =
         "The node may be stalled, or lack a majority, which slotmesh check shows. A requested "
@@ -115,13 +129,14 @@ int Invocation::ShowProgress(
   // Scripts expect one JSON object on standard output, so progress goes to standard error.
   const auto& show = json ? environment.err : environment.out;
   wire::Progress last;
+  environment.explain_interrupts();
   const absl::Status status = change([&](const wire::Progress& progress) {
     const std::string text = line.Update(progress, environment.now());
     if (!text.empty()) show(text);
     last = progress;
   });
   if (const std::string end = line.Close(); !end.empty()) show(end);
-  if (!status.ok()) return Fail(status);
+  if (!status.ok()) return Fail(WithMovedSoFar(status, last));
   if (json) environment.out(ResultJson(last, absl::ToDoubleSeconds(environment.now() - start)));
   return kExitOk;
 }

@@ -15,7 +15,9 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
 #include <thread>
+#include <tuple>
 #include <vector>
 
 #include "absl/time/clock.h"
@@ -54,6 +56,32 @@ winsize TerminalSize() {
   return known ? size : winsize{.ws_row = 0, .ws_col = 80, .ws_xpixel = 0, .ws_ypixel = 0};
 }
 
+// REQUIRES: the signal is not blocked, and has no handler.
+[[noreturn]] void DieOf(int number) {
+  raise(number);
+  // Linux discards the signal if this is process 1 of a container.
+  constexpr int kSignalledExitCodes = 128;
+  _exit(kSignalledExitCodes + number);
+}
+
+// Uses a handler, because gRPC's threads already run and do not block these signals.
+void ExplainInterrupts() {
+  struct sigaction explain {};
+  explain.sa_flags = SA_RESETHAND | SA_NODEFER;
+  explain.sa_handler = [](int number) {
+    constexpr std::string_view kText =
+        "\nslotmesh: interrupted. The finished steps stay in effect. A running move is cancelled,\n"
+        "which loses no key. slotmesh status shows the result.\n";
+    std::ignore = write(STDERR_FILENO, kText.data(), kText.size());
+    DieOf(number);
+  };
+  for (const int number : {SIGINT, SIGTERM}) {
+    struct sigaction before {};
+    sigaction(number, nullptr, &before);
+    if (before.sa_handler == SIG_DFL) sigaction(number, &explain, nullptr);
+  }
+}
+
 // Becomes true at the first SIGINT or SIGTERM from now on. The next one ends the process, even
 // while all other threads wait for a server. Threads that begin later do not get these signals.
 std::shared_ptr<const std::atomic<bool>> ListenForInterrupts() {
@@ -72,10 +100,7 @@ std::shared_ptr<const std::atomic<bool>> ListenForInterrupts() {
     int second = 0;
     sigwait(&signals, &second);
     pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
-    raise(second);
-    // Linux discards the signal if this is process 1 of a container.
-    constexpr int kSignalledExitCodes = 128;
-    _exit(kSignalledExitCodes + second);
+    DieOf(second);
   }).detach();
   return interrupted;
 }
@@ -111,6 +136,7 @@ CliEnvironment MakeEnvironment() {
           .now = [] { return absl::Now(); },
           .sleep = [](absl::Duration duration) { absl::SleepFor(duration); },
           .interrupted = Interrupted(),
+          .explain_interrupts = ExplainInterrupts,
           .quit_on_key = [key = std::make_shared<QuitKey>()] { key->Start(); },
           .random =
               [] {

@@ -28,6 +28,8 @@ struct CliEnvironment {
   // From the first call on, the user's first Ctrl-C (or a SIGTERM) ends nothing: this says whether
   // there was one. The second one ends the program at once.
   std::function<bool()> interrupted;
+  // From now on, a Ctrl-C or a SIGTERM that ends the program says what becomes of its change.
+  std::function<void()> explain_interrupts = [] {};
   // Lets the key q end the program. A live view calls it before it connects (quit_key.h).
   std::function<void()> quit_on_key = [] {};
   std::function<uint64_t()> random;  // Unpredictable.

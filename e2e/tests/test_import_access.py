@@ -65,7 +65,7 @@ class CopyAccessTest(SinglePortTest):
                 tls, ca = f"--{role}-tls", f"--{role}-tls-ca"
                 self.expect(EXIT_UNREACHABLE, f"give {tls} and {ca}", command, other)
                 # The system's CAs have not issued this certificate.
-                self.expect(EXIT_UNREACHABLE, f"Check {ca}", command, other, tls)
+                self.expect(EXIT_NOT_LET_IN, f"Check {ca}", command, other, tls)
                 self.expect(0, "", command, other, tls, ca, files.ca)
 
     def test_a_server_that_is_down(self):

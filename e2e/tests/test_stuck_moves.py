@@ -1,7 +1,10 @@
 """The commands that end a stuck atomic move and an interrupted key-by-key move."""
 
+import os
+import signal
 import unittest
 
+from harness.copies import RunningCopy
 from harness.process import run
 from harness.slot_moves import await_move, begin_move, migrations
 from harness.slots import tag_of_each_slot
@@ -69,6 +72,43 @@ class StuckAtomicMoveTest(FreshClusterTest):
         self.assertEqual(await_move(self.source)["state"], "failed")
         self.assertEqual(self.cluster.owners()[self.slot], self.source.port)
         self.assertEqual(self.source.call("CLUSTER", "COUNTKEYSINSLOT", self.slot), KEYS)
+
+
+@slotmesh_only("its command line")
+class InterruptedReshardTest(FreshClusterTest):
+    options = {"enable-debug-command": "yes"}
+
+    def start_reshard(self):
+        """Returns the tool once it has moved two slots, and hangs in the move of two more."""
+        *sources, self.asked = self.cluster.nodes
+        chosen = ",".join(str(slot) for node in sources for slot in self.cluster.slots_of(node)[:2])
+        for node in sources:
+            node.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 1)
+        # A background job ignores SIGINT, and the tool would inherit that.
+        self.addCleanup(signal.signal, signal.SIGINT, signal.signal(signal.SIGINT, signal.SIG_DFL))
+        tool = RunningCopy(self.settings, self.folder, "reshard", "--slot-range", chosen, "--yes",
+                           "--to", self.asked.address, "--node", self.asked.address)
+        self.addCleanup(tool.stop)
+        first = wait_until(lambda: next(filter(migrations, sources), None), 30, "a move runs")
+        first.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 0)
+        self.stuck = next(node for node in sources if node is not first)
+        tool.await_text("2/4 slots")
+        wait_until(lambda: migrations(self.stuck), 30, "the second move runs")
+        return tool
+
+    def test_ctrl_c_says_that_the_running_move_is_cancelled(self):
+        tool = self.start_reshard()
+        tool.expect_exit(-signal.SIGINT)
+        os.kill(tool.pid, signal.SIGINT)
+        wait_until(lambda: tool.exit_code() == -signal.SIGINT, 30, "the signal has ended the tool")
+        self.assertIn("A running move is cancelled", tool.log())
+        self.assertNotEqual(await_move(self.stuck)["state"], "success")
+
+    def test_the_tool_counts_the_moved_slots_when_its_member_dies(self):
+        tool = self.start_reshard()
+        self.asked.kill()
+        wait_until(lambda: tool.exit_code() == 3, 30, "the tool has failed")
+        self.assertIn("2 slots had moved", tool.log())
 
 
 def interrupt_move(source, target, slot, keys, step):
