@@ -13,6 +13,8 @@ namespace slotmesh::node {
 namespace {
 
 constexpr int64_t kForever = std::numeric_limits<int64_t>::max();
+// Node timeouts that the ledger gets to commit a hand-over, which may need an election.
+constexpr int64_t kHandOverGraceTimeouts = 2;
 constexpr std::string_view kFailed = "ERR Errors trying to SHUTDOWN. Check logs.";
 
 void PauseWrites(Engine& engine) {
@@ -84,7 +86,13 @@ void ShutdownSequence::Tick() {
   }
   if (!waiting_.has_value()) return;
   if (hands_over_) {
-    if (!env_.replication->handing_over()) (void)Finish();
+    const int64_t now_ms = env_.engine.now_ms;
+    // When a whole cluster stops, the replicas and the ledger's majority leave during the
+    // hand-over. Ending before its outcome is as safe as a crash.
+    if (env_.replication->Progress().empty()) deadline_ms_ = std::min(deadline_ms_, now_ms);
+    const bool overdue =
+        now_ms - deadline_ms_ >= kHandOverGraceTimeouts * env_.engine.config.cluster_node_timeout;
+    if (overdue || !env_.replication->handing_over()) (void)Finish();
     return;
   }
   if (env_.engine.now_ms >= deadline_ms_ || ReplicasHaveAll()) (void)Finish();
@@ -181,6 +189,9 @@ bool ShutdownSequence::SaveData() {
 ShutdownSequence::Outcome ShutdownSequence::Finish() {
   if (AwaitsAof(*waiting_)) return Postpone();
   LogReplicas();
+  if (waiting_->failover && env_.serves_slots != nullptr && env_.serves_slots()) {
+    env_.log.Warning("No replica has taken over, so this node is still the primary of its slots.");
+  }
   if (LeaveCluster() && GiveUpRewrite() && SaveData()) {
     const bool restart = waiting_->restart;
     waiting_.reset();

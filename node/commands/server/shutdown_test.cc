@@ -239,6 +239,26 @@ TEST_F(ShutdownTest, EndsWithoutAReplicaToHandOverTo) {
   EXPECT_EQ(shutdown_.Begin({.failover = true}), Outcome::kEnds);
 }
 
+TEST_F(ShutdownTest, AnUndecidedHandOverEndsSoonAfterTheTimeout) {
+  AddReplica(true);
+  EXPECT_EQ(shutdown_.Begin({.failover = true}), Outcome::kWaits);
+  Tick(15'900);
+  EXPECT_FALSE(ended_);
+  Tick(100);
+  EXPECT_TRUE(ended_);
+}
+
+TEST_F(ShutdownTest, AnUndecidedHandOverEndsSoonAfterTheLastReplicaHasLeft) {
+  AddReplica(true);
+  EXPECT_EQ(shutdown_.Begin({.failover = true}), Outcome::kWaits);
+  replicas_.all.clear();
+  Tick(1);
+  Tick(5'900);
+  EXPECT_FALSE(ended_);
+  Tick(100);
+  EXPECT_TRUE(ended_);
+}
+
 TEST_F(ShutdownTest, AbortEndsTheHandOver) {
   AddReplica(true);
   EXPECT_EQ(shutdown_.Begin({.failover = true}), Outcome::kWaits);
