@@ -37,7 +37,7 @@ constexpr std::pair<const char*, const char*> kTasks[] = {
     {"Maintenance", "failover rolling-restart replace-node"},
     {"Data", "call database backup restore import export compare"},
     {"Configuration", "config users secret functions modules"},
-    {"Recovery", "unblock accept-empty recover-quorum check-rdb check-aof"},
+    {"Recovery", "unblock accept-empty recover-quorum recover-keys check-rdb check-aof"},
     {"Kubernetes", "pod-stop pod-zone"},
     {"Other", "completion help version"},
 };

@@ -101,7 +101,7 @@ LayoutStep GroupSpares(const Declaration& declared, const Roster& roster) {
   LayoutStep step{.kind = Kind::kReplicate,
                   .text = StrCat("building ", Counted(shards->size(), "shard"), " of ",
                                  spares.size(), " new members")};
-  for (const ShardCopies& shard : *shards) {
+  for (const ShardMembers& shard : *shards) {
     for (size_t i = 1; i < shard.members.size(); ++i) {
       step.replicas.emplace_back(spares[shard.members[i]]->node->id,
                                  spares[shard.members.front()]->node->shard);

@@ -93,12 +93,26 @@ void WithholdRecovery(const ClusterView& view, Finding* finding) {
   }
 }
 
+// The finding shard-down needs a current map. An operator must still learn before a recovery that
+// it cannot bring these shards back.
+std::string DescribeAbsentShards(const ClusterView& view) {
+  const auto is_online = [&](const NodeId& id) { return IsOnline(view, id); };
+  std::vector<NodeId> primaries;
+  for (const slots::ShardInfo& shard : view.map->data().shards) {
+    if (!shard.slots.empty() && !is_online(shard.primary) &&
+        std::ranges::none_of(shard.replicas, is_online))
+      primaries.push_back(shard.primary);
+  }
+  if (primaries.empty()) return "";
+  return StrCat(" No reachable member has a copy of the keys of ", Addresses(view, primaries), ".");
+}
+
 Finding MajorityAway(const ClusterView& view, const Attendance& attendance) {
   return {.severity = Severity::kError,
           .state = State::kMajorityAway,
           .cause = StrCat("this node reaches ", attendance.voters_online, " of ", attendance.voters,
                           " voters, and a majority is ", attendance.majority()),
-          .consequence = std::string(kFrozen),
+          .consequence = StrCat(kFrozen, DescribeAbsentShards(view)),
           .safe_step = StrCat("Start ", Addresses(view, attendance.absent),
                               " again, or repair the network to them."),
           .advice = "Only if they are lost for good",

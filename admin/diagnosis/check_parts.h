@@ -21,7 +21,7 @@ using Findings = std::vector<Finding>;
 bool CheckLedger(const ClusterView& view, Findings* out);
 // Reports members that are down, and shards that cannot serve or lack copies.
 void CheckShards(const ClusterView& view, Findings* out);
-// Reports slots that are unassigned, moving or unevenly spread.
+// Reports slots that are unassigned, moving or unevenly spread, and keys outside their shard.
 void CheckSlots(const ClusterView& view, Findings* out);
 // Reports what live members say about themselves: disks, memory, certificates, clocks, versions.
 void CheckMembers(const ClusterView& view, Findings* out);
@@ -33,7 +33,8 @@ bool CheckOwnIdentity(const ClusterView& view, Findings* out);
 // Reports wrong credentials, duplicates, splits and broken links. It also corrects the findings in
 // `out` that take a running member for lost.
 void CheckPeers(const ClusterView& view, Findings* out);
-// Reports shards whose copies all share a machine or a zone, and machines with too many primaries.
+// Reports shards whose copies all share a machine or a zone, machines with too many primaries, and
+// standbys that are primaries.
 void CheckPlacement(const ClusterView& view, Findings* out);
 // Reports modules that may show one user the whole databases of another.
 void CheckModules(const ClusterView& view, Findings* out);

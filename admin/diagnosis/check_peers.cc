@@ -121,6 +121,9 @@ void CheckDuplicates(const ClusterView& view, Findings* out) {
 void CheckRelays(const ClusterView& view, Findings* out) {
   for (const SeenFault& seen : FaultsOfKind(view, PeerFault::Kind::kRelayFails)) {
     if (!IsOnline(view, seen.fault.node)) continue;
+    // The fault outlasts a failover by a node timeout, but no request waits for a former primary.
+    const slots::ShardInfo* const shard = view.map->ShardOf(seen.fault.node);
+    if (shard == nullptr || shard->primary != seen.fault.node) continue;
     out->push_back(
         {.severity = Severity::kError,
          .state = State::kRelayFails,

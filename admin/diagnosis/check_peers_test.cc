@@ -68,5 +68,13 @@ TEST(CheckPeers, ASplitSaysWhichSideHasRecovered) {
   EXPECT_THAT(finding.cause, HasSubstr("recover-quorum ran on the side of 127.0.0.1:7005"));
 }
 
+TEST(CheckPeers, ARelayFailsOnlyWhileItsOwnerIsAPrimary) {
+  TestView test(/*replicas=*/true);
+  test.report(3).fault = node::PeerFault{TestNode(2), FaultKind::kRelayFails};
+  EXPECT_EQ(StateNames(Check(test.Build())), "relay-fails");
+  test.report(3).fault = node::PeerFault{TestNode(5), FaultKind::kRelayFails};
+  EXPECT_EQ(StateNames(Check(test.Build())), "");
+}
+
 }  // namespace
 }  // namespace slotmesh::admin

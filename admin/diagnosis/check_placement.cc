@@ -1,4 +1,4 @@
-// Findings about copies that would be lost together, and about machines with too many primaries.
+// Findings about copies that would be lost together, and about primaries in the wrong place.
 #include <algorithm>
 #include <optional>
 #include <set>
@@ -98,7 +98,7 @@ void CheckPrimariesEven(const ClusterView& view, const RoleLayout& layout, Findi
   const auto primaries_beside = [&](size_t member) {
     return std::ranges::count(
         layout.shards, layout.places[member].machine,
-        [&](const ShardCopies& shard) { return layout.places[shard.members.front()].machine; });
+        [&](const ShardMembers& shard) { return layout.places[shard.members.front()].machine; });
   };
   const size_t full = layout.shards[chain.back().shard].members.front();
   const size_t empty = chain.front().replica;
@@ -111,12 +111,42 @@ void CheckPrimariesEven(const ClusterView& view, const RoleLayout& layout, Findi
                   .command = Slotmesh(view, "rebalance --roles")});
 }
 
+// A shard whose members all have the directive is taken to be designed for manual failovers.
+void CheckStandby(const ClusterView& view, const slots::ShardInfo& shard, Findings* out) {
+  const auto is_standby = [&](const slots::NodeId& id) {
+    return view.map->FindNode(id)->labels.no_failover;
+  };
+  if (shard.slots.empty() || shard.primary.is_zero() || !IsOnline(view, shard.primary)) return;
+  if (!is_standby(shard.primary) || std::ranges::all_of(shard.replicas, is_standby)) return;
+  Finding finding{
+      .severity = Severity::kWarning,
+      .state = State::kStandbyIsPrimary,
+      .node = shard.primary,
+      .cause = StrCat(Address(view, shard.primary),
+                      " is a primary, although cluster-replica-no-failover makes it a standby"),
+      .consequence =
+          "The shard may be served from the wrong site, and its next failover leaves that site.",
+      .advice = "If slotmesh failover --to-zone was interrupted, repeat it."};
+  const auto successor = std::ranges::find_if(shard.replicas, [&](const slots::NodeId& id) {
+    return !is_standby(id) && IsOnline(view, id) && view.LinkOf(id) == LinkState::kUp &&
+           !view.LacksSyncedWrites(shard, id) && view.StateOf(id).lacked_modules.empty();
+  });
+  if (successor == shard.replicas.end()) {
+    finding.advice += " Otherwise promote a regular replica once it has caught up.";
+  } else {
+    finding.advice += " Otherwise hand the shard back";
+    finding.command = Slotmesh(view, "failover", *successor, "--promote");
+  }
+  out->push_back(std::move(finding));
+}
+
 }  // namespace
 
 void CheckPlacement(const ClusterView& view, Findings* out) {
   const RoleLayout layout = RoleLayout::Of(view);
   CheckCopiesApart(view, layout, out);
   CheckPrimariesEven(view, layout, out);
+  for (const slots::ShardInfo& shard : view.map->data().shards) CheckStandby(view, shard, out);
 }
 
 }  // namespace slotmesh::admin::check

@@ -51,5 +51,17 @@ TEST(CheckPlacement, NotesUnevenPrimariesIfAHandOverCanEvenThem) {
   EXPECT_EQ(FindingOn(OnMachines("abcbca"), kState).command, "no finding");
 }
 
+TEST(CheckPlacement, AStandbyHandsBackToARegularReplica) {
+  constexpr auto kState = ClusterCondition::kStandbyIsPrimary;
+  TestView test(/*replicas=*/true);
+  test.map.nodes[1].labels.no_failover = true;
+  EXPECT_EQ(FindingOn(test, kState).command,
+            "slotmesh failover 127.0.0.1:7004 --promote --node 127.0.0.1:7000");
+  test.node(5).health = NodeHealth::kFailed;
+  EXPECT_EQ(FindingOn(test, kState).command, "");
+  test.map.nodes[4].labels.no_failover = true;
+  EXPECT_EQ(FindingOn(test, kState).command, "no finding");
+}
+
 }  // namespace
 }  // namespace slotmesh::admin

@@ -1,4 +1,4 @@
-// Findings about slots: unassigned, moving, or unevenly spread.
+// Findings about slots: unassigned, moving, with stranded keys, or unevenly spread.
 #include <algorithm>
 #include <cmath>
 
@@ -92,6 +92,24 @@ void CheckOpenSlots(const ClusterView& view, Findings* out) {
        .command = StrCat("redis-cli --cluster fix ", ShellWord(Address(view, view.myself)))});
 }
 
+void CheckStrandedKeys(const ClusterView& view, Findings* out) {
+  for (const ShardInfo& shard : view.map->data().shards) {
+    if (!Shows(view, shard.primary, Symptom::kKeysStranded)) continue;
+    out->push_back(
+        {.severity = Severity::kWarning,
+         .state = State::kKeysStranded,
+         .node = shard.primary,
+         .cause =
+             StrCat(Address(view, shard.primary), " holds keys of slots that other shards own"),
+         .consequence =
+             "No client can reach those keys. A move of their slots to this node deletes them.",
+         .advice =
+             "If they are outdated copies from an old file, add --discard. If CLUSTER SETSLOT has "
+             "left them behind, send them to their owners, which overwrites nothing",
+         .command = Slotmesh(view, "recover-keys", shard.primary)});
+  }
+}
+
 void CheckBalance(const ClusterView& view, Findings* out) {
   std::vector<const ShardInfo*> shards;
   for (const ShardInfo& shard : view.map->data().shards) {
@@ -134,6 +152,7 @@ void CheckSlots(const ClusterView& view, Findings* out) {
   CheckCoverage(view, out);
   for (const MoveState& move : view.moves) CheckMove(view, move, out);
   CheckOpenSlots(view, out);
+  CheckStrandedKeys(view, out);
   CheckBalance(view, out);
 }
 

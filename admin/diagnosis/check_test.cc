@@ -558,5 +558,13 @@ TEST(Check, AnyDamageIsExplainedAndNeverContradictsTheRouter) {
   }
 }
 
+TEST(CheckLedger, NamesTheShardsThatARecoveryCannotBringBack) {
+  TestView test(/*replicas=*/true);
+  for (const int number : {2, 3, 5}) test.node(number).health = NodeHealth::kFailed;
+  const Finding finding = Check(test.Build()).at(0);
+  EXPECT_EQ(finding.state, ClusterCondition::kMajorityAway);
+  EXPECT_THAT(finding.consequence, testing::EndsWith("a copy of the keys of 127.0.0.1:7001."));
+}
+
 }  // namespace
 }  // namespace slotmesh::admin

@@ -26,6 +26,7 @@ using slots::ShardInfo;
 
 // A client can create a database on a shard while it is being drained.
 constexpr int kDrainPassesMax = 3;
+constexpr absl::Duration kLastUploadTimeout = absl::Seconds(15);
 
 bool IsPrimary(const ShardInfo* shard, const NodeId& node) {
   return shard != nullptr && shard->primary == node;
@@ -115,6 +116,31 @@ void WarnOfLastReplica(const slots::SlotMap& map, const slots::NodeId& leaving,
   if (shard == nullptr || shard->slots.empty() || shard->replicas != std::vector{leaving}) return;
   environment.Report(
       "risk", StrCat("warning: ", PrimaryAddress(map, shard->id), " is left without a replica"));
+}
+
+// A former primary's spool may have the only record of its last writes. A member that does not
+// answer cannot upload them, so nothing waits for it.
+absl::Status AwaitUploads(ClusterControl& control, const OperationEnvironment& environment,
+                          const NodeInfo& leaving, bool accept_data_loss) {
+  const auto records = [](const NodeState& member) {
+    return member.report.has_value() && member.report->backup_age_seconds.has_value();
+  };
+  const auto is_over = [&](const ClusterView& view) {
+    return environment.rehearses || std::ranges::none_of(view.nodes, records) ||
+           view.StateOf(leaving.id).health != NodeHealth::kOnline ||
+           !control.HoldingsOf(leaving.id).value_or(Holdings()).backup_pending;
+  };
+  absl::Status status = AwaitView(control, environment, "the upload", is_over, kLastUploadTimeout);
+  if (!absl::IsDeadlineExceeded(status)) return status;
+  const std::string name = AddressOf(leaving);
+  const std::string fault = StrCat("the backup has not stored the last writes of ", name);
+  if (!accept_data_loss) {
+    return absl::FailedPreconditionError(
+        StrCat(fault, ", which stays a member. Check the repository, and run slotmesh remove-node ",
+               name, ". To accept a gap in the backup, add --accept-data-loss"));
+  }
+  environment.Report("risk", "warning: " + fault);
+  return absl::OkStatus();
 }
 
 }  // namespace
@@ -369,6 +395,7 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
   if (IsPrimary(checked->map->ShardOf(node->id), node->id)) {
     if (auto status = EmptyShard(*node, accept_data_loss); !status.ok()) return status;
   }
+  RETURN_IF_ERROR(AwaitUploads(control_, environment_, *node, accept_data_loss));
   if (auto status = DealOutReplicas(*node); !status.ok()) return status;
   WarnOfLastReplica(*checked->map, node->id, environment_);
   environment_.Report("remove", StrCat("taking ", AddressOf(*node), " out"));

@@ -148,7 +148,7 @@ absl::StatusOr<Operations::Parts> Operations::DealOut(const std::vector<NodeAddr
 
 absl::Status Operations::AssignReplicas(const Parts& parts) {
   std::vector<std::pair<slots::NodeId, ShardId>> assignments;
-  for (const ShardCopies& shard : parts.shards) {
+  for (const ShardMembers& shard : parts.shards) {
     for (size_t i = 1; i < shard.members.size(); ++i)
       assignments.emplace_back(parts.nodes[shard.members[i]].id,
                                parts.nodes[shard.members[0]].shard);
@@ -161,7 +161,7 @@ absl::Status Operations::AssignEvenly(const Parts& parts) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
   std::vector<size_t> primaries;
-  for (const ShardCopies& shard : parts.shards) primaries.push_back(shard.members.front());
+  for (const ShardMembers& shard : parts.shards) primaries.push_back(shard.members.front());
   std::sort(primaries.begin(), primaries.end());
   std::vector<SlotSet> owned;
   for (const size_t primary : primaries) {
@@ -210,7 +210,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
   const size_t primaries = parts->shards.size();
   const size_t replicas_made = parts->nodes.size() - primaries;
   if (replicas_made > 0) {
-    environment_.Report("replicas", StrCat("making ", replicas_made, " nodes replicas"));
+    environment_.Report("replicas", StrCat("assigning ", Counted(replicas_made, "replica")));
     if (status = AssignReplicas(*parts); !status.ok()) return status;
   }
   if (status = AssignSlots(*parts); !status.ok() || environment_.rehearses) return status;

@@ -87,7 +87,7 @@ class Operations {
   // The members in the order in which they are dealt out, and what each becomes.
   struct Parts {
     std::vector<slots::NodeInfo> nodes;
-    std::vector<ShardCopies> shards;
+    std::vector<ShardMembers> shards;
   };
   absl::StatusOr<Parts> DealOut(const std::vector<NodeAddress>& order, int replicas);
   // True for a primary that has loaded whole databases from a backup. The ledger may not list them

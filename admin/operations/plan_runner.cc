@@ -20,7 +20,7 @@ std::string DescribePlan(const Plan& plan, std::string_view assign, std::string_
   const int databases = CountDatabases(plan);
   std::string moves = StrCat(move, " ", slots::DescribeOwned(moved, databases));
   if (unowned == 0) return moves;
-  return StrCat(assign, " ", unowned, " slots without an owner",
+  return StrCat(assign, " ", Counted(unowned, "slot"), " without an owner",
                 moved + databases == 0 ? "" : " and " + moves);
 }
 

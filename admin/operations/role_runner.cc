@@ -52,9 +52,9 @@ std::optional<Unrest> FindUnrest(const ClusterView& view,
 // A cluster without any replica is taken to be designed that way.
 void WarnOfSingleCopies(const ClusterView& view, const RoleLayout& layout,
                         const OperationEnvironment& environment) {
-  const auto has_replica = [](const ShardCopies& shard) { return shard.members.size() > 1; };
+  const auto has_replica = [](const ShardMembers& shard) { return shard.members.size() > 1; };
   if (std::ranges::none_of(layout.shards, has_replica)) return;
-  for (const ShardCopies& shard : layout.shards) {
+  for (const ShardMembers& shard : layout.shards) {
     if (!shard.has_slots || has_replica(shard)) continue;
     const std::string name = AddressOf(view.map->data().nodes[shard.members.front()]);
     environment.Report(

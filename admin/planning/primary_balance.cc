@@ -26,7 +26,7 @@ using RolesByMachine = std::map<slots::MachineId, MachineRoles>;
 RolesByMachine CountRoles(const RoleLayout& layout) {
   RolesByMachine machines;
   for (size_t i = 0; i < layout.shards.size(); ++i) {
-    const ShardCopies& shard = layout.shards[i];
+    const ShardMembers& shard = layout.shards[i];
     if (!shard.has_slots && shard.members.size() < 2) continue;
     for (const size_t member : shard.members) ++machines[layout.places[member].machine].nodes;
     machines[layout.places[shard.members.front()].machine].led.push_back(i);

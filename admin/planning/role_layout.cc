@@ -60,12 +60,12 @@ RoleLayout RoleLayout::Of(const ClusterView& view) {
   for (const slots::NodeInfo& node : nodes) layout.places.push_back(PlaceOf(view, node));
   for (const slots::ShardInfo& shard : view.map->data().shards) {
     if (shard.primary.is_zero()) continue;
-    ShardCopies copies{.members = {index_of(shard.primary)}, .has_slots = !shard.slots.empty()};
+    ShardMembers copies{.members = {index_of(shard.primary)}, .has_slots = !shard.slots.empty()};
     for (const slots::NodeId& replica : shard.replicas) copies.members.push_back(index_of(replica));
     layout.shards.push_back(std::move(copies));
   }
   // A dry run draws other ids than the real run, and must show the same plan.
-  std::ranges::stable_sort(layout.shards, {}, [&](const ShardCopies& shard) {
+  std::ranges::stable_sort(layout.shards, {}, [&](const ShardMembers& shard) {
     const slots::NodeInfo& primary = nodes[shard.members.front()];
     return std::tie(primary.bus_port, primary.ip);
   });
@@ -87,7 +87,7 @@ std::optional<size_t> RoleLayout::SuccessorIn(size_t shard) const {
 }
 
 bool RoleLayout::CanLeave(size_t shard, size_t member) const {
-  const ShardCopies& copies = shards[shard];
+  const ShardMembers& copies = shards[shard];
   if (member != copies.members.front() || SuccessorIn(shard).has_value()) return true;
   return copies.members.size() == 1 && !copies.has_slots && !copies.keeps_primary;
 }

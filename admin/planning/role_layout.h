@@ -41,7 +41,7 @@ Risk RiskOf(absl::Span<const Place> copies);
 // The risk that one more copy adds. It is negative if the shard gains its second machine.
 Risk AddedRisk(std::vector<Place> copies, const Place& added);
 
-struct ShardCopies {
+struct ShardMembers {
   std::vector<size_t> members;  // Indexes into RoleLayout::places. The primary is first.
   bool has_slots = false;
   bool keeps_primary = false;  // A plan must not replace the primary.
@@ -78,7 +78,7 @@ struct RoleLayout {
       absl::FunctionRef<bool(size_t)> may_partner = [](size_t) { return true; }) const;
 
   std::vector<Place> places;
-  std::vector<ShardCopies> shards;
+  std::vector<ShardMembers> shards;
 };
 
 // The shards without slots whose copies share a machine that an exchange would spare them.

@@ -16,7 +16,7 @@ namespace {
 size_t UsualCopies(const RoleLayout& layout) {
   size_t shards = 0;
   size_t copies = 0;
-  for (const ShardCopies& shard : layout.shards) {
+  for (const ShardMembers& shard : layout.shards) {
     if (!shard.has_slots) continue;
     ++shards;
     copies += shard.members.size();
@@ -28,7 +28,7 @@ class RolePlanner {
  public:
   RolePlanner(RoleLayout layout, const RoleGoal& goal) : layout_(std::move(layout)), goal_(goal) {
     const size_t usual = UsualCopies(layout_);
-    for (const ShardCopies& shard : layout_.shards)
+    for (const ShardMembers& shard : layout_.shards)
       wanted_.push_back(shard.has_slots ? usual : shard.members.size());
     if (goal.replicas.has_value()) WantShardsOf(*goal.replicas + 1);
   }
@@ -191,7 +191,7 @@ class RolePlanner {
   // The chains run on a copy, so that a shard hands over at most once.
   void EvenOutPrimaries() {
     RoleLayout even = layout_;
-    for (ShardCopies& shard : even.shards)
+    for (ShardMembers& shard : even.shards)
       shard.keeps_primary |= shard.has_slots && !goal_.evens_all_primaries;
     std::vector<size_t> changed;
     for (auto chain = FindEveningChain(even); !chain.empty(); chain = FindEveningChain(even)) {
@@ -241,24 +241,25 @@ RolePlan PlanRoles(RoleLayout layout, const RoleGoal& goal) {
 
 bool HasFreeMember(const RoleLayout& layout) {
   const size_t usual = UsualCopies(layout);
-  return std::ranges::any_of(layout.shards, [&](const ShardCopies& shard) {
+  return std::ranges::any_of(layout.shards, [&](const ShardMembers& shard) {
     return shard.members.size() > (shard.has_slots ? usual : 0);
   });
 }
 
-absl::StatusOr<std::vector<ShardCopies>> PlanFirstRoles(const std::vector<Founder>& nodes,
-                                                        int replicas) {
+absl::StatusOr<std::vector<ShardMembers>> PlanFirstRoles(const std::vector<Founder>& nodes,
+                                                         int replicas) {
   const size_t count = replicas < 0 ? 0 : nodes.size() / (static_cast<size_t>(replicas) + 1);
   if (count == 0) {
     return absl::InvalidArgumentError(
-        StrCat(nodes.size(), " nodes are not enough for a primary with ", replicas, " replicas"));
+        StrCat(nodes.size(), nodes.size() == 1 ? " node is" : " nodes are",
+               " not enough for a primary with ", Counted(replicas, "replica")));
   }
   const auto with_data = std::ranges::count(nodes, true, &Founder::has_data);
   if (std::cmp_greater(with_data, count)) {
-    return absl::InvalidArgumentError(
-        StrCat(with_data, " nodes own slots, but ", nodes.size(), " nodes with ", replicas,
-               " replicas for each primary make only ", count,
-               " primaries: add empty nodes, or ask for fewer replicas"));
+    return absl::InvalidArgumentError(StrCat(
+        with_data, " nodes own slots, but ", nodes.size(), " nodes with ",
+        Counted(replicas, "replica"), " for each primary make only ", count,
+        count == 1 ? " primary" : " primaries", ": add empty nodes, or ask for fewer replicas"));
   }
   RoleLayout layout;
   const std::vector<size_t> primaries = ChooseFirstPrimaries(nodes, count);

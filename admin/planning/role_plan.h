@@ -64,8 +64,8 @@ struct Founder {
 // Groups the nodes into shards with `replicas` replicas each. Left-over nodes become extra
 // replicas. Among equals, the first nodes become the primaries. INVALID_ARGUMENT if the nodes are
 // not enough for one shard, or if more of them have data than there are shards.
-absl::StatusOr<std::vector<ShardCopies>> PlanFirstRoles(const std::vector<Founder>& nodes,
-                                                        int replicas);
+absl::StatusOr<std::vector<ShardMembers>> PlanFirstRoles(const std::vector<Founder>& nodes,
+                                                         int replicas);
 
 }  // namespace slotmesh::admin
 

@@ -22,7 +22,7 @@ namespace {
 RoleLayout LayoutOfText(const std::string& text) {
   RoleLayout layout;
   for (const absl::string_view word : absl::StrSplit(text, ' ')) {
-    ShardCopies& shard = layout.shards.emplace_back();
+    ShardMembers& shard = layout.shards.emplace_back();
     shard.has_slots = word[0] != '+';
     for (const char letter : word.substr(shard.has_slots ? 0 : 1)) {
       shard.members.push_back(layout.places.size());
@@ -51,14 +51,14 @@ Risk TotalRisk(const RoleLayout& layout) {
 
 // Performs steps by the ledger's rules. No shard with slots may fall below `floor` copies.
 RoleLayout Performed(RoleLayout layout, absl::Span<const RoleStep> steps, size_t floor) {
-  const auto shard_of = [&](size_t member) -> ShardCopies& {
-    return *std::ranges::find_if(layout.shards, [&](const ShardCopies& shard) {
+  const auto shard_of = [&](size_t member) -> ShardMembers& {
+    return *std::ranges::find_if(layout.shards, [&](const ShardMembers& shard) {
       return std::ranges::count(shard.members, member) > 0;
     });
   };
   for (const RoleStep& step : steps) {
-    ShardCopies& own = shard_of(step.member);
-    ShardCopies& other = shard_of(step.primary);
+    ShardMembers& own = shard_of(step.member);
+    ShardMembers& other = shard_of(step.primary);
     EXPECT_EQ(other.members.front(), step.primary);
     EXPECT_EQ(&own == &other, step.kind != RoleStep::Kind::kReplicate);
     if (step.kind == RoleStep::Kind::kPromote) {
@@ -71,7 +71,7 @@ RoleLayout Performed(RoleLayout layout, absl::Span<const RoleStep> steps, size_t
     EXPECT_TRUE(!own.has_slots || own.members.size() >= floor);
     if (step.kind == RoleStep::Kind::kReplicate) other.members.push_back(step.member);
     if (step.kind == RoleStep::Kind::kDetach) layout.shards.push_back({.members = {step.member}});
-    std::erase_if(layout.shards, [](const ShardCopies& shard) { return shard.members.empty(); });
+    std::erase_if(layout.shards, [](const ShardMembers& shard) { return shard.members.empty(); });
   }
   return layout;
 }
@@ -161,7 +161,7 @@ TEST(RolePlanModel, AnInterruptedPlanEndsAsWellAsAWholeOne) {
       SCOPED_TRACE(absl::StrCat("seed ", seed, ": ", TextOfLayout(cut)));
       const RoleLayout result = Performed(cut, PlanRoles(cut, goal).steps, floor);
       EXPECT_EQ(TotalRisk(result), TotalRisk(whole.result));
-      for (const ShardCopies& shard : result.shards) EXPECT_EQ(shard.members.size(), copies);
+      for (const ShardMembers& shard : result.shards) EXPECT_EQ(shard.members.size(), copies);
     }
   }
 }
@@ -170,7 +170,7 @@ TEST(RolePlanModel, AnInterruptedPlanEndsAsWellAsAWholeOne) {
 double Unevenness(const RoleLayout& layout, size_t choice) {
   std::map<slots::MachineId, std::pair<double, double>> machines;  // Primaries and nodes.
   for (const Place& place : layout.places) ++machines[place.machine].second;
-  for (const ShardCopies& shard : layout.shards) {
+  for (const ShardMembers& shard : layout.shards) {
     ++machines[layout.places[shard.members[choice % shard.members.size()]].machine].first;
     choice /= shard.members.size();
   }
@@ -229,7 +229,7 @@ TEST(FirstRoles, EachShardGetsOneStandbyInAnyOrder) {
   for (uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     std::ranges::shuffle(nodes, std::mt19937_64(seed));
     const auto shards = PlanFirstRoles(nodes, 2);
-    for (const ShardCopies& shard : *shards)
+    for (const ShardMembers& shard : *shards)
       ASSERT_EQ(std::ranges::count_if(shard.members, is_standby), 1) << "seed " << seed;
   }
 }
@@ -250,6 +250,7 @@ TEST(FirstRoles, NodesWithDataStayPrimaries) {
 TEST(FirstRoles, TooFewNodesAreAnError) {
   EXPECT_FALSE(PlanFirstRoles({}, 0).ok());
   EXPECT_EQ(Formed("ab", 2), "2 nodes are not enough for a primary with 2 replicas");
+  EXPECT_EQ(Formed("a", 1), "1 node is not enough for a primary with 1 replica");
 }
 
 }  // namespace

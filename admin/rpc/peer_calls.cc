@@ -35,7 +35,7 @@ absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::Node
   if (!reply.ok()) return reply.status();
   const auto unowned = slots::SlotSet::Parse(reply->unowned_slots());
   if (!unowned.has_value()) return absl::DataLossError("its answer names invalid slots");
-  return Holdings{reply->keys(), reply->lost_on_restart(), *unowned};
+  return Holdings{reply->keys(), reply->lost_on_restart(), *unowned, reply->backup_pending()};
 }
 
 absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeInfo& member) {

@@ -34,6 +34,7 @@ struct Holdings {
   uint64_t keys = 0;
   bool lost_on_restart = false;  // It has keys, and no file keeps them.
   slots::SlotSet unowned_slots;  // Slots without an owner of which it holds keys.
+  bool backup_pending = false;   // It may have writes that the continuous backup has not stored.
 };
 
 struct DatabaseSize {

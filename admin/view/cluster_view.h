@@ -117,6 +117,8 @@ struct ClusterView {
   absl::Duration stuck_for;
   // Of the node's last periodic diagnosis. Absent before the first one.
   std::optional<FindingStarts> finding_starts;
+  // Slots of other shards of which this primary holds keys, without the open ones.
+  slots::SlotSet stranded_slots = {};
 
   // The member's entry in `nodes`. Without an entry it counts as online, and has no report.
   const NodeState& StateOf(const slots::NodeId& id) const;

@@ -77,6 +77,7 @@ enum class Symptom : uint8_t {
   kHiddenUserDisabled = 39,  // They disable a shared user who is enabled.
   kNewLeader = 40,           // No fault: it has led the ledger for less than a node timeout.
   kStandby = 41,             // No fault: it has cluster-replica-no-failover.
+  kKeysStranded = 42,        // For a node timeout, it has had ClusterView::stranded_slots.
 };
 
 // The progress of a slot move, as its source knows it.

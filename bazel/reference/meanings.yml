@@ -52,11 +52,15 @@ findings:
   replica-lagging: A connected replica lacks writes that are at least 10 s old.
   move-stalled: A slot move has made no progress for three node timeouts.
   slots-open: A key-by-key move was interrupted. Clients get `ASK` and `TRYAGAIN`.
+  keys-stranded: >-
+    A primary holds keys of slots that other shards own, so no client can reach them.
   shard-without-copy: >-
     A primary has no replica, although other shards have one or its writes are synced.
   copies-together: >-
     All copies of a shard share a machine or a zone, although the cluster has several.
     `cluster-machine` names the machine, or else the announced address does.
+  standby-is-primary: >-
+    A primary has `cluster-replica-no-failover`, although one of its replicas does not.
   module-missing: A member lacks a module that the cluster requires, or has too old a version.
   config-not-applied: A user or a setting of the cluster is not in force on a member.
   rotation-unfinished: A rotation of the cluster's secret has begun, and the old one still works.

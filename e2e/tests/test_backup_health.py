@@ -164,6 +164,21 @@ class SilentRepositoryTest(BackupTest):
         self.json("backup", "stop")
         self.assertEqual(self.restore(alone)["restored"], 1)
 
+    def test_remove_node_refuses_until_the_last_writes_are_stored(self):
+        first, _, leaving = self.form(3, options=QUICK)
+        self.backup("start")
+        away = Path(self.target).rename(Path(self.home, "away"))
+        Path(self.target).touch()
+        leaving.call("SET", "a", "only in the spool")
+        self.assertIn("has not stored", self.tool("remove-node", leaving.address, code=1))
+        self.assertEqual(first.cluster_info()["cluster_known_nodes"], "3")
+        Path(self.target).unlink()
+        away.rename(self.target)
+        self.tool("remove-node", leaving.address)
+        leaving.kill()
+        self.checkpoint()
+        self.assertEqual(len(self.rows("continuous")), 1)
+
 
 @slotmesh_only("backups")
 class RivalsAndClocksTest(BackupTest):

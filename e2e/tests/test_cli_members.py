@@ -227,6 +227,7 @@ class JsonTest(CliTest):
         for command in ("watch", "top", "load", "slowlog", "clients", "events"):
             self.succeeds(command, "--count", 1)
         self.succeeds("keys", "--big")
+        self.succeeds("recover-keys", first.address)
         self.succeeds("logs", "--lines", 1)
         self.succeeds("completion", "bash")
         self.succeeds("help")

@@ -113,6 +113,7 @@ class DryRunTest(SharedConfigTest):
         self.would(f"^remove 1 key .*; add .*; make {spare.address} a replica", "add-node",
                    spare.address, "--replicas", 2, "--accept-data-loss")
         self.would("^$", "rebalance", "--roles")  # test_placement.py has plans with steps.
+        self.would("^$", "recover-keys", first.port)  # So has test_stranded_keys.py.
         self.would(f"promote {spare.address} .*; remove {first.address}", "replace-node",
                    first.port, spare.address, "--accept-data-loss")
         self.would("^move 8192 slots and 2 whole databases$", "drain", first.port)

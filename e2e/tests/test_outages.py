@@ -80,6 +80,15 @@ class LostNodesTest(OutageTest):
         self.assertIn(f"give up the {keys} keys", finding["advice"])
         self.assert_healthy(lost=(second,))
 
+    def test_standby_is_primary_after_a_planned_stop(self):
+        first, second, _ = self.form(replicas=1, **{"shutdown-on-sigterm": "failover"})
+        self.cluster.replica_of(second).call("CONFIG", "SET", "cluster-replica-no-failover", "yes")
+        second.stop()
+        second.start()
+        self.operator.follow(first, "standby-is-primary")
+        self.assertEqual(second.call("ROLE")[0], b"master")
+        self.assert_healthy()
+
     def test_failover_pending_for_a_replica_that_is_not_promoted_automatically(self):
         first, second, _ = self.form(replicas=1, **{"cluster-replica-no-failover": "yes"})
         second.kill()
@@ -536,6 +545,16 @@ class SlotsTest(OutageTest):
         third.call("CLUSTER", "SETSLOT", slot, "IMPORTING", second.node_id())
         second.call("CLUSTER", "SETSLOT", slot, "MIGRATING", third.node_id())
         self.operator.follow(first, "slots-open")
+        self.assert_healthy()
+
+    def test_keys_stranded(self):
+        first, second, third = self.form()
+        key = self.key_of(second)
+        third.call("CLUSTER", "SETSLOT", hash_slot(key), "IMPORTING", second.node_id())
+        second.call("MIGRATE", third.host, third.port, key, 0, 60_000)
+        third.call("CLUSTER", "SETSLOT", hash_slot(key), "STABLE")
+        self.assertIsNone(second.call("GET", key))
+        self.operator.follow(first, "keys-stranded")
         self.assert_healthy()
 
     def test_slots_unassigned(self):

@@ -59,6 +59,7 @@ READING = {
     "users list": (READER, ""),
     "config get": (READER, "maxmemory"),
     "config diff": (READER, ""),
+    "recover-keys": (READER, "{primary} --dry-run"),  # test_stranded_keys.py has a real run.
     "compare": (APPLICATION, "{other}"),
     "export": (APPLICATION, "{other} --once"),
     "backup now": (ADMINISTRATOR, "--to {folder}/backups"),

@@ -280,7 +280,9 @@ bool Recorder::Stop() {
 BackupStatus Recorder::Status() const {
   BackupStatus status = machine_.Status(Now(), uploader_.worker().state().connected);
   status.target = target();
-  status.spool_bytes = spool_.usage().bytes;
+  const SpoolUsage spool = spool_.usage();
+  status.spool_bytes = spool.bytes;
+  status.uploads_due = spool.has_due;
   const bool has_shard =
       machine_.leads() || engine_.role->ServesSlots() || !engine_.role->in_cluster();
   if (closed() || engine_.replication.is_replica || !has_shard) status.age_ms.reset();

@@ -102,6 +102,7 @@ struct BackupStatus {
   std::string warning = {};  // The node repairs this fault, or has done so lately.
   uint64_t spool_bytes = 0;
   uint64_t gaps = 0;
+  bool uploads_due = false;  // The spool has segments that this node must upload.
 
   bool failing() const { return !error.empty() || !warning.empty(); }
 };

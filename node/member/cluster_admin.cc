@@ -332,8 +332,13 @@ absl::StatusOr<admin::Holdings> Admin::HoldingsOf(const slots::NodeId& node) {
   const auto other = FindOther(node);
   if (!other.ok()) return other.status();
   if (other->has_value()) return admin::AskHoldings(deps_.auth, **other);
-  return OnEngine<admin::Holdings>(
-      [this](ClusterState& state) { return GatherHoldings(env_.engine, state.map()); });
+  return OnEngine<admin::Holdings>([this](ClusterState& state) {
+    admin::Holdings holdings = GatherHoldings(env_.engine, state.map());
+    const BackupStatus backup = env_.backups.Status();
+    holdings.backup_pending =
+        backup.uploads_due || (!backup.target.empty() && env_.engine.role->ServesSlots());
+    return holdings;
+  });
 }
 
 absl::StatusOr<admin::DataSizes> Admin::SizesOf(const slots::NodeId& node) {

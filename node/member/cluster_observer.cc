@@ -92,6 +92,15 @@ void ClusterObserver::ReportScaleDown(uint32_t ordinal_limit) {
   ordinal_limit_until_ = Uptime() + admin::kScaleDownLease;
 }
 
+// A replica only copies its primary's keys. The tool that has opened a slot may still move them.
+void ClusterObserver::ReportLeftovers(const slots::SlotSet& leftover) {
+  const bool is_primary = sources_.state.IsPrimary() && !sources_.engine.loading.active;
+  stranded_slots_ = is_primary ? leftover : slots::SlotSet();
+  for (const ledger::OpenedSlot& open : sources_.state.picture().decided->opened)
+    stranded_slots_.Remove(open.slot);
+  faults_.Note(admin::Symptom::kKeysStranded, !stranded_slots_.empty());
+}
+
 admin::HealthReport ClusterObserver::OwnHealth() const {
   admin::HealthReport report = GatherOwnHealth(sources_);
   faults_.AddTo(&report);
@@ -202,7 +211,8 @@ admin::ClusterView ClusterObserver::BuildView() const {
       .faults = picture.faults,
       .activity = activity_,
       .balances_load = BalancePolicyOf(sources_.engine.config).has_value(),
-      .finding_starts = finding_starts_};
+      .finding_starts = finding_starts_,
+      .stranded_slots = stranded_slots_};
   // A dry run may ask a new node for its machine before the first Tick().
   view.machines.Set(view.myself, slots::MachineNamed(sources_.engine.config.cluster_machine));
   for (const slots::NodeInfo& node : view.map->data().nodes) {

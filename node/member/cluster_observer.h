@@ -40,6 +40,8 @@ class ClusterObserver {
 
   // See ClusterControl::ScaleDown.
   void ReportScaleDown(uint32_t ordinal_limit);
+  // Takes the result of OwnProposals::LeftoverSlots().
+  void ReportLeftovers(const slots::SlotSet& leftover);
   void set_has_config_problems(bool has) { has_config_problems_ = has; }
   void set_outages(const OutageFinder* outages) { outages_ = outages; }
   void set_file_conflicts(const FileConflicts& conflicts) { file_conflicts_ = conflicts; }
@@ -73,6 +75,7 @@ class ClusterObserver {
   std::optional<uint32_t> backup_age_seconds_;
   bool backup_fails_ = false;
   DiskCondition disk_;
+  slots::SlotSet stranded_slots_;
   const OutageFinder* outages_ = nullptr;
   std::optional<admin::FindingStarts> finding_starts_;
   absl::Duration diagnose_at_;  // Of Uptime().

@@ -24,13 +24,14 @@ class LastingFaults {
 
   // Call several times a second.
   void Tick();
+  // Records the present state of a fault. Tick() does this for those that the sources show.
+  void Note(admin::Symptom symptom, bool present);
   // Adds the faults that had lasted long enough at the last Tick().
   void AddTo(admin::HealthReport* report) const;
 
  private:
   using Process = std::pair<slots::NodeId, slots::BootId>;
 
-  void Note(admin::Symptom symptom, bool present);
   bool HasLasted(int64_t since_ms) const;
   void InspectClients();
   void InspectFiles();

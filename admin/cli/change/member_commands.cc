@@ -96,7 +96,7 @@ Subcommand RemoveNodeCommand() {
       .options = {MemberOption(&args->member, "The member"),
                   {.name = "--accept-data-loss",
                    .value = &args->accept_data_loss,
-                   .help = "Also if the others must evict keys, or a dead primary's keys are lost"},
+                   .help = "Accept evictions, a gap in the backup, or a dead primary's lost keys"},
                   {.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&RemoveNode, args),
   };

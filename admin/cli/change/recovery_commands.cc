@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "admin/cli/change/stranded_keys.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/dry_run.h"
 #include "admin/cli/render.h"
@@ -104,6 +105,8 @@ absl::Status RequestRecovery(const Invocation& cli, const ClusterClient& cluster
   return cluster.Call<wire::RecoverQuorumReply>(*entry, request, timeout).status();
 }
 
-std::vector<Subcommand> RecoveryCommands() { return {WithDryRun(RecoverQuorumCommand())}; }
+std::vector<Subcommand> RecoveryCommands() {
+  return {WithDryRun(RecoverQuorumCommand()), WithDryRun(RecoverKeysCommand())};
+}
 
 }  // namespace slotmesh::admin

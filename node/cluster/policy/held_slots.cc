@@ -79,8 +79,8 @@ HeldSlots::Output HeldSlots::Claim(const Input& input, const slots::ShardInfo& o
   if (others.empty()) return out;
   out.note = StrCat("The loaded files hold keys of ", others.count(),
                     " slots that other shards own (", others.ToString(),
-                    "): they are not served here. CLUSTER GETKEYSINSLOT lists them, MIGRATE ... "
-                    "REPLACE brings them to their owner, CLUSTER FLUSHSLOT removes them");
+                    "): they are not served here. CLUSTER GETKEYSINSLOT lists them, and "
+                    "slotmesh recover-keys sends them to their owners or discards them");
   return out;
 }
 
