@@ -88,6 +88,17 @@ class TlsHandshakesTest(E2eTest):
             self.assertEqual((one.recv(100), one.session_reused), (b"$4\r\nnode\r\n", resumes))
             session = one.session
 
+    @cases("TLSv1_2", "TLSv1_3")
+    def test_no_session_is_resumed_without_caching(self, version):
+        node = self.start({"tls-session-caching": "no"})
+        context = self.certificates.context()
+        context.maximum_version = ssl.TLSVersion[version]
+        first = self.open(node, context)
+        self.assert_served([first])
+        second = self.open(node, context, session=first.session)
+        self.assert_served([second])
+        self.assertEqual((first.session.has_ticket, second.session_reused), (False, False))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -129,6 +129,9 @@ void SetSessions(SSL_CTX* context, const Config& config) {
   SSL_CTX_set_num_tickets(context, 1);
   if (!config.tls_session_caching) {
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
+    // Tickets would resume sessions without the cache. TLS 1.2 and 1.3 each have their own switch.
+    SSL_CTX_set_options(context, SSL_OP_NO_TICKET);
+    SSL_CTX_set_num_tickets(context, 0);
     return;
   }
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_SERVER);
