@@ -87,6 +87,9 @@ class SlowDiskTest(ClusterDiskTest):
             wait_until(disk.has_hung, 10, "a sync hangs")
             self.assertEqual(node.call("INCR", key), 2)
         wait_until(lambda: disk.has_synced("dump.rdb.outdated"), 10, "the mark is synced")
+        node.call("SAVE")
+        wait_until(lambda: not os.path.exists(f"{node.folder}/dump.rdb.outdated"), 10,
+                   "the save removes the mark")
 
     def test_a_leader_whose_disk_hangs_gives_way_and_keeps_its_shard(self):
         disks = {node: FaultyDisk(f"{self.own}/faults{node.port}", node) for node in self.nodes}

@@ -112,6 +112,8 @@ void DataFiles::NoteChanges() {
   if (std::exchange(rdb_number_, rdb_.saves()) != rdb_.saves()) {
     rdb_marked_ = false;
     saved_by_command_ = !save_points;
+    // The mark of the replaced file has no effect, but it would mislead an operator.
+    if (!FindOutdatedMark(config.dbfilename).has_value()) RemoveOutdatedMark(config.dbfilename);
   }
   // A server alone loads it anyway.
   if (!rdb_marked_ && changes_seen_ > 0 && !save_points && config.cluster_enabled) {
