@@ -57,7 +57,7 @@ class IndexRecords {
 
  private:
   std::map<int, DatabaseIndexes> databases_;
-  const DatabaseIndexes none_;
+  const DatabaseIndexes none_{};
   size_t bytes_ = 0;
   Listener listener_;
 };

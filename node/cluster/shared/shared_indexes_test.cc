@@ -6,7 +6,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "node/keyspace/keyspace.h"
+#include "node/keyspace/index_records.h"
 #include "slots/base/strings.h"
 #include "slots/base/time_units.h"
 
@@ -51,8 +51,7 @@ class SharedIndexesTest : public testing::Test {
   const SharedConfig& stored() const { return *picture_.config.stored; }
 
   ClusterPicture picture_;
-  Keyspace keyspace_{Keyspace::Options{}};
-  IndexRecords& records_ = keyspace_.index_records();
+  IndexRecords records_;
   SharedIndexes shared_{records_};
 };
 

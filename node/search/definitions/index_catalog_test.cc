@@ -4,7 +4,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "node/keyspace/keyspace.h"
+#include "node/keyspace/index_records.h"
 #include "node/resp/errors.h"
 #include "node/search/definitions/index_edits.h"
 
@@ -30,8 +30,7 @@ class IndexCatalogTest : public testing::Test, public Log {
     return Edit(CreateIndex({.name = name, .fields = {{"t", "t"}}}));
   }
 
-  Keyspace keyspace_{Keyspace::Options{}};
-  IndexRecords& records_ = keyspace_.index_records();
+  IndexRecords records_;
   IndexCatalog catalog_{records_, *this};
   int changes_ = 0;
   std::string logged_;

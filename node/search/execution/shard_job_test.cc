@@ -82,6 +82,29 @@ TEST(ShardJob, ARequestBeyondALimitFails) {
                 ::testing::HasSubstr(StrCat("Too many ", things)));
 }
 
+TEST(ShardJob, TheNumberOfGroupsIsLimited) {
+  constexpr size_t kTags = 64;  // Each pair of a document's tags is a group.
+  TestShards shards(1, false);
+  for (size_t key = 0; key * kTags * kTags <= kRowsMax; ++key) {
+    std::string tags;
+    for (size_t i = 0; i < kTags; ++i) tags += StrCat(key * kTags + i, ",");
+    shards.Put(StrCat(key), {{"g", tags}});
+  }
+  EXPECT_THAT(shards.Ask("AGGREGATE * APPLY split(@g) AS a APPLY @a AS b GROUPBY 2 @a @b"),
+              ::testing::AllOf(::testing::HasSubstr("Too many groups"),
+                               ::testing::HasSubstr(StrCat(kRowsMax))));
+}
+
+TEST(ShardJob, TheBytesOfItsResultAreLimited) {
+  FirstError error;
+  ResultWriter writer(error);
+  const std::string text(size_t{1} << 20, 'x');
+  for (size_t i = 1; i < kResultBytesMax / text.size(); ++i) writer.Add({Cell::Text(text)});
+  EXPECT_TRUE(error.ok());
+  writer.Add({Cell::Text(text)});
+  EXPECT_FALSE(error.ok());
+}
+
 TEST(ShardJob, TheMemoryOfItsRowsIsLimited) {
   Workspace workspace;
   EXPECT_NE(workspace.of_job.allocate(kResultBytesMax), nullptr);
