@@ -68,6 +68,16 @@ TEST_F(BusyTest, OthersAreRefusedUntilTheScriptIsKilled) {
   EXPECT_EQ(Ask(other_, {"SCRIPT", "KILL"}), "(error) NOTBUSY No scripts in execution right now.");
 }
 
+TEST_F(BusyTest, ANewConnectionMaySetItselfUpAndKillTheScript) {
+  meanwhile_ = [&] {
+    if (!heard_.empty()) return;
+    heard_ = {Ask(other_, {"CLIENT", "SETINFO", "LIB-NAME", "some"}), Ask(other_, {"SELECT", "1"}),
+              Ask(other_, {"SCRIPT", "KILL"})};
+  };
+  Ask(caller_, {"EVAL", kLoop, "0"});
+  EXPECT_EQ(heard_, (std::vector<std::string>{"OK", "OK", "OK"}));
+}
+
 TEST_F(BusyTest, PcallDoesNotKeepAScriptAlive) {
   meanwhile_ = [&] { Ask(other_, {"SCRIPT", "KILL"}); };
   const std::string reply =

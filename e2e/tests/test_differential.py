@@ -23,6 +23,24 @@ CROWDS = rounds(10, nightly=1000)
 REQUESTS = rounds(1000, nightly=100_000)
 COMMANDS_PER_RACE = 25_000  # Short expiries race with the two servers; that often is normal.
 SEED = os.environ.get("SLOTMESH_SEED", "1")
+# Valkey has these flags but hides them. Releases of slotmesh have shown them.
+HIDDEN_FLAGS = {"may_replicate", "protected", "touches_arbitrary_keys"}
+COMMAND_INFO_DIFFERENCES = {
+    ("cluster|flushslot", "categories"),  # With @keyspace, stored users' rights would change.
+    ("cluster|forget", "arity"),  # It takes ACCEPT-DATA-LOSS.
+    ("hgetex", "key specs"),  # Valkey lets a user who may only read a key expire its fields.
+    ("script|debug", "arity"),  # Without a debugger, it takes no name of an engine.
+}
+
+
+def command_facts(rows):
+    """Yields ((command, subject), value) for a reply of COMMAND, without the notes of key specs."""
+    for name, arity, flags, *keys, categories, tips, specs, subcommands in rows:
+        facts = {"arity": arity, "flags": set(flags) - HIDDEN_FLAGS, "keys": keys,
+                 "categories": set(categories), "tips": set(tips),
+                 "key specs": [spec[spec.index(b"flags"):] for spec in specs]}
+        yield from (((name.decode(), subject), value) for subject, value in facts.items())
+        yield from command_facts(subcommands)
 
 
 @slotmesh_only("it has a peer of its own")
@@ -84,6 +102,24 @@ class DifferentialTest(E2eTest):
     def test_several_clients_at_once(self):
         reports = crowd.Crowd(self.pair, self.exceptions).run(SEED, CROWDS)
         self.assert_none(reports.values())
+
+    def test_client_reply_also_silences_reset_and_a_queued_subscription(self):
+        for lines in ((b"CLIENT REPLY SKIP", b"RESET", b"PING"),
+                      (b"CLIENT REPLY OFF", b"MULTI", b"SUBSCRIBE c", b"RESET")):
+            steps = [[b"0", *line.split()] for line in lines]
+            self.assertIsNone(crowd.Crowd(self.pair, self.exceptions).play(steps))
+
+    def test_a_rename_and_each_flush_invalidate_in_valkeys_order(self):
+        lines = (b"3 CLIENT TRACKING ON", b"0 MSET a 1 b 2", b"3 MGET a b", b"0 RENAME a b",
+                 b"2 MULTI", b"2 FLUSHALL", b"2 FLUSHDB", b"2 EXEC")
+        steps = [line.split() for line in lines]
+        self.assertIsNone(crowd.Crowd(self.pair, self.exceptions).play(steps))
+
+    def test_command_info_differs_only_where_listed(self):
+        theirs, ours = (dict(command_facts(node.call("COMMAND"))) for node in self.pair.nodes)
+        differing = {key for key in theirs.keys() & ours.keys() if theirs[key] != ours[key]}
+        self.assertEqual(differing, COMMAND_INFO_DIFFERENCES)
+        self.assertEqual({name for name, _ in theirs.keys() - ours.keys()}, {"cluster|syncslots"})
 
     def test_more_arguments_than_a_mebi(self):
         members = [b"%d" % number for number in range((1 << 20) + 24)]

@@ -155,8 +155,8 @@ Dispatcher::Result Dispatcher::ExecuteAny(Client& client, Args args, const Reque
     ticks = Call(client, *command, args, origin, plan.single_key());
   }
   if (origin == RequestOrigin::kClient) accounting_.RecordLoad(request, ticks);
-  const Result result =
-      Finish(client, IsPushReply(*command) ? client.output.end_position() : reply_begin);
+  const bool pushed = IsPushReply(*command) && !request.is_queued();
+  const Result result = Finish(client, pushed ? client.output.end_position() : reply_begin);
   if (outermost) EndPushes(client, *command);
   ServeReadyKeys();
   return result;

@@ -65,7 +65,8 @@ void Reset(CommandContext& ctx, Args) {
   client.database = 0;
   client.single.Select(0);
   client.readonly = client.asking = client.no_evict = client.no_touch = false;
-  client.reply_mode = ReplyMode::kOn;
+  // A preceding CLIENT REPLY SKIP still covers this reply.
+  if (client.reply_mode != ReplyMode::kSkip) client.reply_mode = ReplyMode::kOn;
   client.write_safety = SafetyChoice::kServers;
   client.name.clear();
   Tell(ctx.engine(), &ServerObserver::OnUserChange, client);
@@ -223,7 +224,7 @@ constexpr CommandSpec kConnectionRows[] = {
     {.name = "select",
      .handler = &Select,
      .arity = Arity::Exactly(2),
-     .flags = kAnytime,
+     .flags = kAnytime | Flag::kAllowBusy,
      .place = CommandPlace::kAnyNode,
      .databases = {.selects = true, .first = 1},
      .acl = Acl::kConnection,

@@ -32,6 +32,8 @@ void RenameKey(CommandContext& ctx, Args args, bool only_if_new) {
   if (const EntryRef there = db.FindWrite(to, ctx.now_ms())) replaced = there->type_name();
   if (only_if_new && replaced) return ctx.reply().Integer(0);
   if (from.bytes != to.bytes) {
+    // As in Valkey, the old name is invalidated first.
+    if (replaced && ctx.engine().messages.tracking.active()) db.SignalModified(from);
     if (replaced) db.Delete(to, ctx.now_ms());
     EntryRef ref = db.FindWrite(from, ctx.now_ms());
     const std::string_view type = ref->type_name();

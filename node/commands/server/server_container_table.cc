@@ -209,7 +209,7 @@ constexpr CommandSpec kCommandLog[] = {
         .since = "8.1.0",
         .summary = "The last commands that took long, were large or answered a lot.",
         .complexity = "O(N) where N is the number of entries returned",
-        .arguments = "count:integer type<slow|large-request|large-reply>",
+        .arguments = "count:integer type<!SLOW|!LARGE-REQUEST|!LARGE-REPLY>",
     },
     {
         .name = "help",
@@ -231,7 +231,7 @@ constexpr CommandSpec kCommandLog[] = {
         .since = "8.1.0",
         .summary = "How many commands are kept.",
         .complexity = "O(1)",
-        .arguments = "type<slow|large-request|large-reply>",
+        .arguments = "type<!SLOW|!LARGE-REQUEST|!LARGE-REPLY>",
     },
     {
         .name = "reset",
@@ -243,7 +243,7 @@ constexpr CommandSpec kCommandLog[] = {
         .since = "8.1.0",
         .summary = "Forgets them.",
         .complexity = "O(N) where N is the number of entries in the commandlog",
-        .arguments = "type<slow|large-request|large-reply>",
+        .arguments = "type<!SLOW|!LARGE-REQUEST|!LARGE-REPLY>",
     },
 };
 

@@ -107,6 +107,13 @@ std::optional<int64_t> Index(CommandContext& ctx, std::string_view word, std::st
   return index;
 }
 
+// Each flush within a transaction or script sends its own invalidation, as in Valkey.
+void FinishOrdinaryFlush(CommandContext& ctx) {
+  Tracking& tracking = ctx.engine().messages.tracking;
+  if (tracking.flush_waits()) tracking.SendFlush();
+  ctx.reply().Ok();
+}
+
 }  // namespace
 
 // A flush goes to copies even if it found no keys here.
@@ -120,7 +127,7 @@ void FlushAll(CommandContext& ctx, Args args) {
     FlushOrdinary(ctx, *sync);
   }
   ctx.JournalVerbatim();
-  ctx.reply().Ok();
+  FinishOrdinaryFlush(ctx);
 }
 
 void FlushDb(CommandContext& ctx, Args args) {
@@ -139,7 +146,7 @@ void FlushDb(CommandContext& ctx, Args args) {
   }
   ctx.MarkChanged(removed);
   ctx.Effect(args, removed == 0 ? kEmptyFlush : kNoSlot);
-  ctx.reply().Ok();
+  FinishOrdinaryFlush(ctx);
 }
 
 void SwapDb(CommandContext& ctx, Args args) {

@@ -16,13 +16,7 @@ void AddReferenceFlag(json& commands, const char* flag, std::initializer_list<co
   for (const char* name : names) commands.at(name).at("command_flags").push_back(flag);
 }
 
-void DropReferenceFlag(json& commands, const char* flag, std::initializer_list<const char*> names) {
-  for (const char* name : names) {
-    std::erase(commands.at(name).at("command_flags").get_ref<json::array_t&>(), flag);
-  }
-}
-
-// Valkey has these flags, but its COMMAND INFO omits them.
+// Valkey has these flags, but its COMMAND INFO omits them. Releases of slotmesh have shown them.
 void AddUnreportedFlags(json& commands) {
   AddReferenceFlag(
       commands, "may_replicate",
@@ -52,22 +46,6 @@ void AddWithdrawnDeprecations(json& commands, const json& redis) {
   }
 }
 
-// Valkey 9.1 changed these facts without a version mark. The rows have those of Valkey 8.1.
-void RevertChangesOfValkey9(json& commands) {
-  DropReferenceFlag(commands, "allow_busy",
-                    {"CLIENT CACHING", "CLIENT CAPA", "CLIENT GETNAME", "CLIENT GETREDIR",
-                     "CLIENT ID", "CLIENT NO-EVICT", "CLIENT NO-TOUCH", "CLIENT REPLY",
-                     "CLIENT SETINFO", "CLIENT SETNAME", "SELECT"});
-  DropReferenceFlag(commands, "stale", {"SCRIPT EXISTS", "SCRIPT FLUSH", "SCRIPT SHOW"});
-  commands.at("SCRIPT DEBUG").at("arity") = 3;
-  for (const char* name : {"COMMANDLOG GET", "COMMANDLOG LEN", "COMMANDLOG RESET"}) {
-    for (json& log_type : commands.at(name).at("arguments").back().at("arguments")) {
-      log_type["type"] = "string";
-      log_type.erase("token");
-    }
-  }
-}
-
 }  // namespace
 
 absl::StatusOr<json> LoadReference() {
@@ -78,7 +56,8 @@ absl::StatusOr<json> LoadReference() {
   json commands = json::parse(std::ifstream(*valkey));
   AddUnreportedFlags(commands);
   AddWithdrawnDeprecations(commands, json::parse(std::ifstream(*redis)));
-  RevertChangesOfValkey9(commands);
+  // Without a debugger, the command takes no name of an engine.
+  commands.at("SCRIPT DEBUG").at("arity") = 3;
   return commands;
 }
 
