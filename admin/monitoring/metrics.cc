@@ -334,6 +334,26 @@ void AddMigrations(const ClusterMetrics& c, Page* page) {
                 c.fence);
 }
 
+void AddRelay(const RelayMetrics& relay, Page* page) {
+  page->Counter("slotmesh_relay_requests_total",
+                "Requests of the single port that this node passed on to their database's owner.",
+                relay.requests);
+  constexpr char kClosedHelp[] =
+      "Clients that the relay closed, because a link broke in a request or no owner ran it.";
+  page->Counter("slotmesh_relay_closed_clients_total", kClosedHelp, relay.closed_in_doubt,
+                {{"reason", "link-lost"}});
+  page->Counter("slotmesh_relay_closed_clients_total", kClosedHelp, relay.closed_unserved,
+                {{"reason", "no-owner"}});
+  page->Gauge("slotmesh_relay_links", "Open connections from this node to owners of databases.",
+              relay.links);
+  page->Gauge("slotmesh_relay_waiting_clients",
+              "Clients with an unanswered relayed request, except in blocking commands.",
+              relay.waiting_clients);
+  page->Gauge("slotmesh_relay_longest_wait_seconds",
+              "The longest current wait for a relayed reply, except in blocking commands.",
+              relay.longest_wait_seconds);
+}
+
 void AddBus(const bus::TransportStats& stats, Page* page) {
   const auto each = [&](const char* name, const char* help, uint64_t bus::KindCounters::*counter,
                         const char* direction) {
@@ -382,6 +402,7 @@ std::string RenderMetrics(const MetricsSnapshot& snapshot) {
     AddCluster(*cluster, &page);
     AddMigrations(*cluster, &page);
     AddBus(cluster->bus, &page);
+    AddRelay(cluster->relay, &page);
   }
   return page.Render();
 }

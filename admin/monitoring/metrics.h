@@ -132,6 +132,16 @@ struct ShardMetrics {
   Required<uint64_t> in_sync_copies;
 };
 
+// The requests that this node's single port passes on to the owners of their databases.
+struct RelayMetrics {
+  Required<uint64_t> requests;
+  Required<uint64_t> closed_in_doubt;
+  Required<uint64_t> closed_unserved;
+  Required<uint64_t> links;
+  Required<uint64_t> waiting_clients;
+  Required<double> longest_wait_seconds;
+};
+
 struct ClusterMetrics {
   Required<bool> ok;
   Required<std::vector<Finding>> findings;
@@ -166,6 +176,7 @@ struct ClusterMetrics {
   Required<LatencySnapshot> fence;  // How long slot moves blocked writes.
 
   Required<bus::TransportStats> bus;
+  Required<RelayMetrics> relay;
 };
 
 struct SearchMetrics {

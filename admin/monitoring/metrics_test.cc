@@ -212,6 +212,16 @@ TEST(Metrics, EveryFamilyStandsOnceWithHelpAndType) {
   EXPECT_GT(helps.size(), 50u);
 }
 
+TEST(Metrics, ShowsTheRelay) {
+  const std::string text = RenderMetrics(FullSnapshot());
+  for (const std::string line :
+       {"requests_total 70", "closed_clients_total{reason=\"link-lost\"} 2",
+        "closed_clients_total{reason=\"no-owner\"} 1", "links 3", "waiting_clients 4",
+        "longest_wait_seconds 1.5"}) {
+    EXPECT_THAT(text, HasSubstr("\nslotmesh_relay_" + line + "\n"));
+  }
+}
+
 TEST(Metrics, NodeOutsideAClusterHasNoClusterMetrics) {
   MetricsSnapshot snapshot = FullSnapshot();
   snapshot.cluster->reset();

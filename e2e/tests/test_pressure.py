@@ -429,6 +429,14 @@ class BigValueTest(PressureTest):
         node.call("DEBUG", "RELOAD", "NOSAVE")
         self.assertEqual(node.call("DEBUG", "DIGEST"), digest)
 
+    @slotmesh_only("atomic moves")
+    def test_a_move_that_forks_shows_the_memory_of_its_child(self) -> None:
+        source, target = self.members(2)
+        source.call("HSET", BIG, "field", random.randbytes(20 * MB))
+        begin_half_move(source, target)
+        self.assert_moved(source)
+        self.assertGreater(await_move(source)["cow_size"], 0)
+
     def test_a_write_does_not_wait_for_a_full_sync(self) -> None:
         primary, replica = self.standalone(), self.standalone()
         self.fill_big(primary)

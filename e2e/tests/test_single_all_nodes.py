@@ -282,8 +282,7 @@ class AllNodesTest(SinglePortTest):
         (entry,) = connection.call("SENTINEL", "replicas", "any")
         self.assertEqual([entry[b"ip"], entry[b"port"], entry[b"flags"]], [*address, b"slave"])
         self.assertEqual(connection.call("SENTINEL", "master", "any")[b"name"], b"any")
-        run_id = node.info("server")["run_id"]
-        self.assertEqual(connection.call("SENTINEL", "myid").decode(), run_id)
+        self.assertEqual(connection.call("SENTINEL", "myid"), node.call("CLUSTER", "MYID"))
         self.assertRegex(connection.call("SENTINEL", "ckquorum", "any"), "^OK ")
         refusal = self.connect_ordinary(node).try_call("SENTINEL", "masters")
         self.assertIn("unknown command", str(refusal))

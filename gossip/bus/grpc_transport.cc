@@ -449,6 +449,12 @@ TransportStats GrpcTransportImpl::stats() const {
   absl::MutexLock lock(&mu_);
   TransportStats stats = stats_;
   for (const auto& [reason, refusals] : refusals_) stats.refused[reason] = refusals.count;
+  stats.links = links_.size();
+  for (const auto& [id, peer] : peers_) {
+    for (const ChannelState& state : peer->channels) {
+      if (!state.outbox.empty()) stats.queued_bytes[id] += state.outbox.bytes();
+    }
+  }
   return stats;
 }
 

@@ -94,7 +94,9 @@ struct TransportStats {
   uint64_t malformed_frames = 0;
   uint64_t connects = 0;
   uint64_t disconnects = 0;
-  uint64_t connected_peers = 0;  // Now, on the control channel.
+  uint64_t connected_peers = 0;                    // Now, on the control channel.
+  uint64_t links = 0;                              // Now, on all channels.
+  std::map<slots::NodeId, uint64_t> queued_bytes;  // Of the peers for which frames wait.
 };
 
 class Transport {

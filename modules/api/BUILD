@@ -3,6 +3,11 @@ load("//bazel:folder.bzl", "cc_folder", "cc_tests")
 
 cc_folder(
     name = "api",
+    # Only modules refer to these functions of argv_calls.cc. node/app/exports.lds lists them too.
+    linkopts = [
+        "-Wl,--undefined=%s,--export-dynamic-symbol=%s" % (name, name)
+        for name in ("VM_CallArgv", "VM_CallArgvAbort", "VM_ReplyRaw")
+    ],
     deps = [
         "//functions",
         "//functions/engine",
@@ -19,6 +24,7 @@ cc_folder(
         "//node/journal",
         "//node/keyspace",
         "//node/resp",
+        "//node/snapshot",
         "//node/stats",
         "//node/types",
         "//slots",

@@ -2,11 +2,13 @@
 //
 // One at a time. The children of snapshots do not count.
 #include <signal.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
 #include <chrono>
+#include <cstdint>
 #include <cstring>
 #include <memory>
 
@@ -15,6 +17,7 @@
 #include "modules/modules.h"
 #include "modules/process.h"
 #include "node/engine/server_observer.h"
+#include "node/snapshot/child_encoder.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::modules {
@@ -31,6 +34,19 @@ void OnKilled(int) {
   _exit(kKilledExit);
 }
 
+// A number that a child writes and its parent reads after the child's end.
+struct UnmapNumber {
+  void operator()(uint64_t* number) const { munmap(number, sizeof(*number)); }
+};
+using SharedNumber = std::unique_ptr<uint64_t, UnmapNumber>;
+
+// The number starts as 0. Null if the system has no memory for it.
+SharedNumber MapSharedNumber() {
+  void* const page =
+      mmap(nullptr, sizeof(uint64_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  return SharedNumber(page == MAP_FAILED ? nullptr : static_cast<uint64_t*>(page));
+}
+
 class ForkPart : public ModulePart {
  public:
   explicit ForkPart(Modules& modules) : modules_(modules) {}
@@ -45,6 +61,7 @@ class ForkPart : public ModulePart {
       errno = busy;
       return -1;
     }
+    cow_bytes_ = MapSharedNumber();
     const pid_t child = modules_.Fork();
     if (child == 0) {
       struct sigaction action {};
@@ -77,6 +94,11 @@ class ForkPart : public ModulePart {
     return true;
   }
 
+  // The child measures itself, because the parent cannot measure an ended process.
+  void ReportCow() {
+    if (cow_bytes_ != nullptr) *cow_bytes_ = node::PrivateDirtyBytes(getpid());
+  }
+
  private:
   void LookSoon() {
     modules_.host().post_after(kLookEvery, [this, pid = child_] {
@@ -100,12 +122,14 @@ class ForkPart : public ModulePart {
   void End(absl::FunctionRef<void()> tell_owner) {
     child_ = 0;
     modules_.set_has_child(false);
+    if (cow_bytes_ != nullptr) modules_.host().engine.stats.module_fork_cow_bytes = *cow_bytes_;
     tell_owner();
     Tell(modules_.engine(), &node::ServerObserver::OnSnapshot, false);
   }
 
   Modules& modules_;
   pid_t child_ = 0;
+  SharedNumber cow_bytes_;
   RedisModuleForkDoneHandler done_ = nullptr;
   void* data_ = nullptr;
 };
@@ -118,7 +142,10 @@ int Fork(RedisModuleForkDoneHandler done, void* user_data) noexcept {
 // How far it is: nobody asks.
 void SendChildHeartbeat(double) noexcept {}
 
-int ExitFromChild(int code) noexcept { _exit(code); }
+int ExitFromChild(int code) noexcept {
+  TheModules().part<ForkPart>().ReportCow();
+  _exit(code);
+}
 
 int KillForkChild(int child) noexcept {
   return TheModules().part<ForkPart>().Kill(child) ? REDISMODULE_OK : REDISMODULE_ERR;

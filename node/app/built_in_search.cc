@@ -5,12 +5,14 @@
 
 namespace slotmesh::node {
 
-BuiltInSearch::BuiltInSearch(Engine& engine, KeyspaceListener& listener, Log& log,
+BuiltInSearch::BuiltInSearch(Engine& engine, KeyspaceListener& listener,
+                             CommandAccounting& accounting, Log& log,
                              const search::Scheduler::Host& loop, ClusterNode* cluster)
     : engine_(engine),
       cluster_(cluster),
       family_({.engine = engine,
                .listener = listener,
+               .accounting = accounting,
                .log = log,
                .loop = loop,
                .cluster = cluster == nullptr ? nullptr : this,

@@ -17,7 +17,7 @@ namespace slotmesh::node {
 class BuiltInSearch final : private search::Membership {
  public:
   // `cluster` is null outside cluster mode.
-  BuiltInSearch(Engine& engine, KeyspaceListener& listener, Log& log,
+  BuiltInSearch(Engine& engine, KeyspaceListener& listener, CommandAccounting& accounting, Log& log,
                 const search::Scheduler::Host& loop, ClusterNode* cluster);
 
   // Cancels all queries. Call before the cluster is destroyed.

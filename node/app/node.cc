@@ -60,8 +60,9 @@ absl::Status Node::Parts::AddSearch() {
       dispatcher.ServeReadyKeys();
     });
   };
-  search = std::make_unique<BuiltInSearch>(
-      engine, listener, log, search::Scheduler::Host{engine.clock, post, Delayer()}, cluster.get());
+  search = std::make_unique<BuiltInSearch>(engine, listener, dispatcher.accounting(), log,
+                                           search::Scheduler::Host{engine.clock, post, Delayer()},
+                                           cluster.get());
   server_family.write_search_info = [this](InfoText& text) { search->WriteInfo(text); };
   memory_limit.AddUncounted([this] { return search->uncounted_bytes(); });
   return modules.part<modules::BuiltInFamilies>().Add(search->AsExtension());
@@ -192,7 +193,7 @@ absl::Status Node::Parts::StartCluster() {
   ServeServerToNodes(engine, server_family);
   ServeAclToNodes(engine);
   ServeCommandsToNodes(engine, dispatcher);
-  ServeSentinelToNodes(engine, server_family.identity);
+  ServeSentinelToNodes(engine);
   functions::ServeScriptsToNodes(functions);
   cron.OnTick([this] {
     cluster->Tick();
@@ -325,9 +326,9 @@ void Node::Parts::StepLoading() {
 }
 
 void Node::Parts::FailLoading(const absl::Status& status) {
-  log.Warning(StrCat("Fatal error loading the DB: ", ToStd(status.message()), ". Exiting."));
   // What tools look for.
   log.Warning("Terminating server after rdb file reading failure.");
+  log.Warning(StrCat("Fatal error loading the DB: ", ToStd(status.message()), ". Exiting."));
   exit_code = 1;
   io.stop();
 }
@@ -517,6 +518,8 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Create(const Environment& environmen
   }
   parts->HandleSignals();
   parts->stats.startup_memory_bytes = ReadMemoryUse().allocated_bytes;
+  // Scripts connect or send signals as soon as they see this line.
+  parts->log.Notice("Server initialized");
   return node;
 }
 
@@ -532,7 +535,7 @@ int Node::Run() {
     parts->load.Tick();
     parts->console.Tick();
     if (parts->engine.loading.active) return;
-    parts->listener.ExpireOwn();
+    if (parts->cron.active_expiry()) parts->listener.ExpireOwn();
     parts->data_files.Tick();
     parts->backups.Step();
   });
@@ -563,7 +566,8 @@ int Node::Run() {
   parts_->search->Stop();
   parts_->cluster.reset();
   parts_->keyspace.LeaveToSystem();
-  parts_->env.log.Warning("slotmesh is now ready to exit, bye bye...");
+  // After a failure, the log ends with its cause.
+  if (parts_->exit_code == 0) parts_->env.log.Warning("slotmesh is now ready to exit, bye bye...");
   return parts_->exit_code;
 }
 

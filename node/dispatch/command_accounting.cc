@@ -52,7 +52,8 @@ void CommandAccounting::RecordBackgroundWork(const BackgroundWork& work) {
     reply->ClearErrors();
   }
   RecordLatency(stats, static_cast<uint64_t>(work.micros));
-  stats.ticks += static_cast<uint64_t>(static_cast<double>(work.micros) / engine_.micros_per_tick);
+  const auto uncounted_micros = static_cast<double>(work.micros - work.handler_micros);
+  stats.ticks += static_cast<uint64_t>(uncounted_micros / engine_.micros_per_tick);
 
   const LoggedCommand logged{work.command, work.args, work.client, work.is_redacted};
   if (work.micros > 0 || !work.runs_again) Log(&engine_.slow_log, logged, work.micros);

@@ -32,15 +32,16 @@ struct HandlerRun {
   bool waited_for_keys = false;
 };
 
-// The work that a module has done for a blocked client, after the handler had returned. Borrows
-// everything for one call.
+// The work that a module or a search has done for a blocked client, after the handler had returned.
+// Borrows everything for one call.
 struct BackgroundWork {
   const Command& command;
   Args args;
   Client& client;
-  Reply& thread_reply;  // The reply that the module's thread has written.
+  Reply& thread_reply;  // The reply that a module's thread has written, or else the client's.
   absl::FunctionRef<bool(size_t word)> is_redacted;
   int64_t micros = 0;
+  int64_t handler_micros = 0;  // The part of `micros` that RecordRun() has counted already.
   uint64_t reply_begin = 0;
   bool runs_again = false;  // The request is a login, whose next run has the reply.
 };
@@ -135,8 +136,10 @@ inline bool CommandAccounting::CountErrors(Client& client, const Command* comman
     // A parked request, such as a login that a module decides, counts when it has run to its end.
     if (!run.waited_for_keys && client.parked.empty()) ++stats.calls;
     stats.ticks += run.ticks;
-    // RecordBackgroundWork() adds the one sample of a module's command that blocks.
-    if (client.blocked == 0 || !Has(command.flags(), Flag::kModule)) RecordLatency(stats, micros);
+    // RecordBackgroundWork() adds the one sample of a command that continues in the background.
+    if (client.blocked == 0 || !Has(command.flags(), Flag::kModule | Flag::kWorksInBackground)) {
+      RecordLatency(stats, micros);
+    }
     if (run.first) ++engine_.stats.commands_processed;
   }
   if (run.first && !client.waits()) ++client.commands;

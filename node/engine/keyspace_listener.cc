@@ -43,11 +43,12 @@ void KeyspaceListener::NoteOwn(int database, const HashedKey& key) {
   const Entry* entry = engine_.keyspace.database(database).FindRaw(key);
   if (entry == nullptr || !entry->has_expiry() || own_expiring_.size() >= kOwnExpiringMax) return;
   own_expiring_.insert({entry->expiry(), database, std::string(key.bytes)});
+  engine_.replication.own_expiries = own_expiring_.size();
 }
 
 void KeyspaceListener::ExpireOwn() {
   // A primary finds them all.
-  if (!engine_.replication.is_replica) return own_expiring_.clear();
+  if (!engine_.replication.is_replica) own_expiring_.clear();
   const size_t noted = own_expiring_.size() - std::min(own_expiring_.size(), own_left_);
   for (size_t i = 0; i < kOwnExpiredAtOnceMax + noted && !own_expiring_.empty(); ++i) {
     if (own_expiring_.begin()->due >= engine_.now_ms) break;
@@ -60,7 +61,7 @@ void KeyspaceListener::ExpireOwn() {
                   {.touch = false, .count = false});
     engine_.keyspace.set_expiry_mode(mode);
   }
-  own_left_ = own_expiring_.size();
+  engine_.replication.own_expiries = own_left_ = own_expiring_.size();
 }
 
 void KeyspaceListener::OnTouched(int database, const HashedKey& key) {

@@ -14,6 +14,8 @@ struct ReplicationState {
   bool stale = false;
   // A client has written to this replica since its last full sync. The stream lacks such writes.
   bool has_own_writes = false;
+  // The expiries that such writes have set, and that KeyspaceListener still awaits.
+  uint64_t own_expiries = 0;
   // That have the stream and acknowledged it within min-replicas-max-lag.
   int64_t good_replicas = 0;
 };

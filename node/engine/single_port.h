@@ -5,6 +5,7 @@
 #ifndef SLOTMESH_NODE_ENGINE_SINGLE_PORT_H_
 #define SLOTMESH_NODE_ENGINE_SINGLE_PORT_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 #include <vector>
@@ -48,6 +49,8 @@ class SinglePort {
   virtual bool KnowsTenants() const = 0;
   // True while this node reaches a majority of the voters.
   virtual bool HasMajority() const = 0;
+  // The number of members besides this node, dead ones included.
+  virtual size_t OtherMembers() const = 0;
 
   // Decides whether a request that uses a database runs on this node now. RefusalCode::kRelay
   // means that it does not. REQUIRES: the client is resolved.

@@ -32,11 +32,22 @@ std::optional<admin::ShardMetrics> GatherShard(const Engine& engine, const Clust
   };
 }
 
+admin::RelayMetrics GatherRelay(const RelayStats& relay) {
+  return {
+      .requests = relay.totals.requests,
+      .closed_in_doubt = relay.totals.closed_in_doubt,
+      .closed_unserved = relay.totals.closed_unserved,
+      .links = relay.open_links,
+      .waiting_clients = relay.waiting_clients,
+      .longest_wait_seconds = static_cast<double>(relay.longest_wait_ms) / 1e3,
+  };
+}
+
 }  // namespace
 
 admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterState& state,
                                            const MigrationHistory& history, bus::TransportStats bus,
-                                           const DiskCondition& disk,
+                                           const RelayStats& relay, const DiskCondition& disk,
                                            std::vector<admin::Finding> findings) {
   const ClusterPicture& picture = state.picture();
   const slots::SlotMapData& map = picture.map->data();
@@ -72,6 +83,7 @@ admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterSt
       .migration_bytes_received = moved.bytes_received,
       .fence = admin::SnapshotOf(moved.fence),
       .bus = std::move(bus),
+      .relay = GatherRelay(relay),
   };
 }
 

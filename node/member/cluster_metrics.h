@@ -7,13 +7,14 @@
 #include "node/cluster/driver/disk_health.h"
 #include "node/cluster/migration/migration_history.h"
 #include "node/cluster/serving/cluster_state.h"
+#include "node/cluster/single/relay_stats.h"
 #include "node/engine/engine.h"
 
 namespace slotmesh::node {
 
 admin::ClusterMetrics GatherClusterMetrics(const Engine& engine, const ClusterState& state,
                                            const MigrationHistory& history, bus::TransportStats bus,
-                                           const DiskCondition& disk,
+                                           const RelayStats& relay, const DiskCondition& disk,
                                            std::vector<admin::Finding> findings);
 
 }  // namespace slotmesh::node

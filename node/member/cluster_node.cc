@@ -19,6 +19,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kFastTickPeriod(10);
 constexpr int64_t kBusyReportNanos = 100'000'000;
+constexpr int64_t kBusSampleNanos = 1'000'000'000;
 
 gossip::StoredPosition StoredPositionOf(const AofLoaded& aof) {
   return {Crc64(0, aof.replication_id), aof.replication_offset};  // No id gives the sum 0.
@@ -165,6 +166,7 @@ void ClusterNode::StartShard() {
                               .is_durable = [this](uint64_t offset) { return IsDurable(offset); }});
   synced_writes_->set_on_progress([this] { migrations_->Poll(); });
   family_.handover = &migrations_->handover();
+  family_.running_moves = &*migrations_;
   family_.health_fields = [this] {
     const Keyspace& keyspace = env_.engine.keyspace;
     return StrCat(observer_->InfoFields(),
@@ -172,7 +174,7 @@ void ClusterNode::StartShard() {
                   "\r\n");
   };
   family_.save_nodes_conf = [this] { return driver_->SaveNodesConf(); };
-  family_.bus_stats = [this] { return driver_->bus_stats(); };
+  family_.bus_stats = [this] { return BusStats(); };
   role_ = std::make_unique<MemberRole>(MemberRole::Dependencies{
       .engine = env_.engine,
       .state = *state_,
@@ -370,9 +372,27 @@ void ClusterNode::Tick() {
   state_->EndWaitForMap();
   synced_writes_->Tick();
   own_proposals_->Tick(/*has_loaded=*/role_->loaded(), observer_->machines());
+  observer_->ReportLeftovers(LeftoverSlots());
   router_->Tick();
+  SampleBus();
   if (libraries_ != nullptr) libraries_->Tick();
   if (HasTimedWork()) ScheduleFastTick();
+}
+
+bus::TransportStats ClusterNode::BusStats() const {
+  bus::TransportStats stats = driver_->bus_stats();
+  router_->frames().AddBacklogs(stats.queued_bytes);
+  return stats;
+}
+
+// INFO cannot take the transport's lock itself, because a module may call it in a forked child.
+void ClusterNode::SampleBus() {
+  if (env_.engine.turn_ns < next_bus_sample_ns_) return;
+  next_bus_sample_ns_ = env_.engine.turn_ns + kBusSampleNanos;
+  const bus::TransportStats stats = BusStats();
+  ServerStats::BusUsage usage{.connections = stats.links};
+  for (const auto& [peer, bytes] : stats.queued_bytes) usage.queued_bytes += bytes;
+  env_.engine.stats.bus = usage;
 }
 
 void ClusterNode::TickWhileBusy() {
@@ -394,7 +414,7 @@ void ClusterNode::ReportCondition() {
 std::vector<admin::Finding> ClusterNode::Findings() const { return admin::Check(BuildView()); }
 
 admin::ClusterMetrics ClusterNode::Metrics() const {
-  return GatherClusterMetrics(env_.engine, *state_, history_, driver_->bus_stats(),
+  return GatherClusterMetrics(env_.engine, *state_, history_, BusStats(), single_->MeasureRelay(),
                               driver_->disk_condition(), Findings());
 }
 

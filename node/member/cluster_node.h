@@ -92,6 +92,9 @@ class ClusterNode {
   void StartReconciler();
   void TakePicture();
   void ReportCondition();
+  // Includes the messages that wait for room on the bus.
+  bus::TransportStats BusStats() const;
+  void SampleBus();
   void ScheduleFastTick();
   bool HasTimedWork() const;
   // Drives the work that cannot wait for Tick(). Runs every 10 ms while there is any.
@@ -124,6 +127,7 @@ class ClusterNode {
   bool fast_tick_scheduled_ = false;
   LocalState local_;  // As the control thread last got it.
   int64_t next_busy_report_ns_ = 0;
+  int64_t next_bus_sample_ns_ = 0;
   ClusterFamily family_;
   bool files_missing_ = false;  // See LocalState.
   admin::Readiness readiness_;

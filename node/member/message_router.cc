@@ -32,7 +32,11 @@ MessageRouter::MessageRouter(const MemberEnvironment& env, ControlLink& link, Cl
                .post = env.executor.poster(),
                .on_lost = std::bind_front(&MessageRouter::OnFramesLost, this),
                .on_backlog = std::move(on_backlog),
-               .on_overflow = std::bind_front(&LogDroppedFrames, &env.log)},
+               .on_overflow =
+                   [&env](const slots::NodeId& to) {
+                     ++env.engine.stats.bus_overflows;
+                     LogDroppedFrames(&env.log, to);
+                   }},
               PeerFrames::Limits()),
       module_view_(state, env.engine, env.settings, std::bind_front(&MessageRouter::Send, this)),
       nodes_(*this, link.boot()),

@@ -11,6 +11,7 @@
 #include "node/persist/whole_databases.h"
 #include "node/resp/errors.h"
 #include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {
@@ -238,10 +239,17 @@ void AofFiles::NoteSpoilt() {
 
 bool AofFiles::Flush() {
   if (!log_.on()) return true;
-  const bool written = log_.Flush(env_.engine.now_ms);
+  Engine& engine = env_.engine;
+  const bool timed = log_.buffered() > 0;  // A turn without writes does not read the clock.
+  const int64_t begin_ns = timed ? engine.clock.MonotonicNanos() : 0;
+  const bool written = log_.Flush(engine.now_ms);
+  if (timed) {
+    engine.stats.loop.aof_micros +=
+        static_cast<uint64_t>((engine.clock.MonotonicNanos() - begin_ns) / kNanosPerMicro);
+  }
   if (log_.spoilt() && spoilt_.ok()) NoteSpoilt();
   Judge();
-  return written && (spoilt_.ok() || env_.engine.config.appendfsync != Fsync::kAlways);
+  return written && (spoilt_.ok() || engine.config.appendfsync != Fsync::kAlways);
 }
 
 void AofFiles::Close() {

@@ -82,6 +82,7 @@ absl::Status AofLoader::Run(absl::Span<const std::string_view> words) {
   absl::Status status;
   const std::string_view error = ErrorIn(client_.output);
   if (!error.empty()) {
+    ++engine_.stats.replayed_errors;
     options_.on_error(words[0], error);
     if (engine_.config.propagation_error_behavior == PropagationError::kPanic) {
       status = absl::InvalidArgumentError(StrCat("command ", words[0], " was refused: ", error));

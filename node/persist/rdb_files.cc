@@ -347,8 +347,10 @@ PersistenceStatus RdbFiles::Status() const {
                            .keys_loaded = keys_loaded_,
                            .keys_expired = keys_expired_,
                            .cow_bytes = env_.snapshots.cow_bytes(),
+                           .cow_age_s = env_.snapshots.cow_age().count(),
                            .last_cow_bytes = last_cow_bytes_};
   if (running_ == nullptr) return status;
+  status.scheduled = !running_->save->begun();
   status.current_seconds = running_->save->seconds();
   status.keys_total = running_->keys_total;
   status.keys_done = running_->save->keys();

@@ -77,6 +77,8 @@ enum class Flag : uint64_t {
   kModule = 1u << 31,             // A module's.
   kInternal = uint64_t{1} << 32,  // Exists only for connections with Client::internal.
   kAudited = uint64_t{1} << 33,   // An administrative change, which a cluster records as an event.
+  // If it blocks, its end is reported to CommandAccounting::RecordBackgroundWork().
+  kWorksInBackground = uint64_t{1} << 34,
 };
 std::true_type IsBitmask(Flag);
 

@@ -380,6 +380,7 @@ void PrimaryLink::Read(std::string_view bytes) {
 }
 
 void PrimaryLink::OnError(std::string_view command, std::string_view error) {
+  ++env_.engine.stats.replayed_errors;
   const std::string after = StrCat(" after processing the command '", command, "'");
   env_.log.Warning(StrCat("== CRITICAL == This replica is sending an error to its primary: '",
                           error, "'", after));

@@ -28,6 +28,8 @@ struct Header {
 // The size of the last header. An exit code would not do, because a module may call exit(0).
 constexpr uint64_t kEndMark = UINT64_MAX;
 constexpr std::chrono::seconds kCowInterval(1);
+// The reading thread cannot use the engine's clock.
+using CowClock = std::chrono::steady_clock;
 
 // Calls read or write until all bytes are transferred. False at an error or the end of the pipe.
 template <typename Byte>
@@ -40,15 +42,6 @@ bool Transfer(auto call, int pipe, Byte* bytes, size_t size) {
     size -= static_cast<size_t>(done);
   }
   return true;
-}
-
-uint64_t PrivateDirtyBytes(pid_t process) {
-  std::ifstream words(StrCat("/proc/", process, "/smaps_rollup"));
-  uint64_t kibibytes = 0;
-  for (std::string word; words >> word;) {
-    if (word == "Private_Dirty:") words >> kibibytes;
-  }
-  return kibibytes << 10;
 }
 
 bool HoldsLock(const std::filesystem::path& fdinfo) {
@@ -94,6 +87,15 @@ void CloseSocketsAndLocks() {
 
 }  // namespace
 
+uint64_t PrivateDirtyBytes(pid_t process) {
+  std::ifstream words(StrCat("/proc/", process, "/smaps_rollup"));
+  uint64_t kibibytes = 0;
+  for (std::string word; words >> word;) {
+    if (word == "Private_Dirty:") words >> kibibytes;
+  }
+  return kibibytes << 10;
+}
+
 std::unique_ptr<ChildEncoder> ChildEncoder::Start(absl::FunctionRef<pid_t()> fork,
                                                   absl::FunctionRef<void(Send)> encode,
                                                   std::function<void()> on_ready,
@@ -116,9 +118,12 @@ std::unique_ptr<ChildEncoder> ChildEncoder::Start(absl::FunctionRef<pid_t()> for
 
 ChildEncoder::ChildEncoder(pid_t child, int pipe, std::function<void()> on_ready,
                            const BufferAccount& buffers)
-    : child_(child), pipe_(pipe), on_ready_(std::move(on_ready)), queued_(buffers), thread_([this] {
-        Run();
-      }) {}
+    : child_(child),
+      pipe_(pipe),
+      on_ready_(std::move(on_ready)),
+      measured_at_(CowClock::now()),
+      queued_(buffers),
+      thread_([this] { Run(); }) {}
 
 void ChildEncoder::Stop() {
   const std::lock_guard lock(mutex_);
@@ -151,17 +156,21 @@ std::optional<EncodedPiece> ChildEncoder::Take() {
 
 // The kernel walks all page tables for this, so a large child is measured less often.
 void ChildEncoder::MeasureCow() {
-  using Clock = std::chrono::steady_clock;
   constexpr int kPausePerMeasure = 100;
-  const Clock::time_point begin = Clock::now();
+  const CowClock::time_point begin = CowClock::now();
   if (begin < next_measure_) return;
   cow_bytes_ = std::max(cow_bytes(), PrivateDirtyBytes(child_));
-  next_measure_ =
-      begin + std::max<Clock::duration>(kCowInterval, kPausePerMeasure * (Clock::now() - begin));
+  measured_at_ = begin;
+  next_measure_ = begin + std::max<CowClock::duration>(
+                              kCowInterval, kPausePerMeasure * (CowClock::now() - begin));
+}
+
+std::chrono::seconds ChildEncoder::cow_age() const {
+  return std::chrono::duration_cast<std::chrono::seconds>(CowClock::now() - measured_at_.load());
 }
 
 bool ChildEncoder::ReadPieces() {
-  next_measure_ = std::chrono::steady_clock::now() + kCowInterval;
+  next_measure_ = CowClock::now() + kCowInterval;
   Header header;
   while (Transfer(read, pipe_, reinterpret_cast<char*>(&header), sizeof(header))) {
     cow_bytes_ = std::max(cow_bytes(), header.cow_bytes);

@@ -28,6 +28,9 @@
 
 namespace slotmesh::node {
 
+// The changed pages that the process shares with no other. 0 if the system does not report them.
+uint64_t PrivateDirtyBytes(pid_t process);
+
 // Output of the child, in the encoding of the snapshot's consumer.
 struct EncodedPiece {
   enum class Kind : uint32_t {
@@ -68,6 +71,8 @@ class ChildEncoder {
   const absl::Status& status() const { return *status_; }
   // The most memory that the child has had to itself, mainly pages that the parent has changed.
   uint64_t cow_bytes() const { return cow_bytes_; }
+  // The time since the last measurement of cow_bytes(), or since the fork.
+  std::chrono::seconds cow_age() const;
 
  private:
   static constexpr size_t kQueuedBytesMax = 4 << 20;
@@ -82,6 +87,7 @@ class ChildEncoder {
   const int pipe_;
   const std::function<void()> on_ready_;
   std::atomic<uint64_t> cow_bytes_ = 0;
+  std::atomic<std::chrono::steady_clock::time_point> measured_at_;
   std::chrono::steady_clock::time_point next_measure_;  // Of the reading thread.
 
   mutable std::mutex mutex_;  // Guards the members below.

@@ -50,6 +50,14 @@ bool Snapshots::RequestTurn(const std::optional<slots::SlotSet>& slots) {
 
 bool Snapshots::has_waiters() const { return host_.now() < refused_at_ + absl::Seconds(2); }
 
+std::chrono::seconds Snapshots::cow_age() const {
+  std::chrono::seconds age(0);
+  for (const SnapshotWalk* walk : walks_) {
+    for (const auto& child : walk->children_) age = std::max(age, child->cow_age());
+  }
+  return age;
+}
+
 uint64_t Snapshots::cow_bytes() const {
   uint64_t bytes = 0;
   for (const SnapshotWalk* walk : walks_) bytes += walk->has_child() ? walk->cow_bytes() : 0;

@@ -17,6 +17,7 @@
 
 #include <sys/types.h>
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -75,6 +76,8 @@ class Snapshots : private ChangeGuard {
   size_t running() const { return walks_.size(); }
   // The sum of SnapshotWalk::cow_bytes() over the walks that have a child.
   uint64_t cow_bytes() const;
+  // The age of the oldest measurement in that sum.
+  std::chrono::seconds cow_age() const;
 
   const SnapshotHost& host() const { return host_; }
   const BufferAccount& buffers() const { return buffers_; }

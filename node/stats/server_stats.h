@@ -24,6 +24,7 @@ struct LoopStats {
   uint64_t turns = 0;
   uint64_t micros = 0;        // In turns, waiting not counted.
   uint64_t timer_micros = 0;  // Of these in the timer's.
+  uint64_t aof_micros = 0;    // Spent writing the append-only file and waiting for its syncs.
   uint64_t longest_micros = 0;
   uint64_t most_commands = 0;  // In one turn.
 
@@ -66,6 +67,13 @@ struct ServerStats {
     uint64_t messages = 0;
     uint64_t bytes = 0;
   };
+  // The links to other nodes, sampled once a second.
+  struct BusUsage {
+    uint64_t connections = 0;
+    uint64_t queued_bytes = 0;
+  };
+  BusUsage bus;
+  uint64_t bus_overflows = 0;  // Backlogs of messages to one node that have reached their limit.
   ModuleTraffic module_sent;
   ModuleTraffic module_received;
   uint64_t connections_received = 0;
@@ -79,12 +87,15 @@ struct ServerStats {
   uint64_t partial_syncs = 0;
   uint64_t partial_syncs_refused = 0;
   uint64_t error_replies = 0;
+  uint64_t replayed_errors = 0;     // Commands of the primary or the append-only file that failed.
+  uint64_t sanitized_payloads = 0;  // Payloads that RESTORE has checked in depth.
   uint64_t protocol_errors = 0;
   uint64_t query_buffer_limit_disconnections = 0;
   uint64_t output_buffer_limit_disconnections = 0;
   uint64_t timed_out_clients = 0;
   uint64_t forks = 0;
   int64_t latest_fork_micros = 0;
+  uint64_t module_fork_cow_bytes = 0;  // The private memory of a module's last child at its exit.
   AclDenials acl_denials;
   uint64_t peak_memory_bytes = 0;
   uint64_t startup_memory_bytes = 0;  // In use when the node was ready.
@@ -133,6 +144,8 @@ struct ServerStats {
   // CONFIG RESETSTAT: all but what describes the present.
   void Reset() {
     ServerStats fresh;
+    fresh.bus = bus;
+    fresh.module_fork_cow_bytes = module_fork_cow_bytes;
     fresh.peak_memory_bytes = peak_memory_bytes;
     fresh.startup_memory_bytes = startup_memory_bytes;
     fresh.keyspace_changes = keyspace_changes;

@@ -46,6 +46,12 @@ inline ClusterMetrics FullCluster() {
       .migration_bytes_received = 0,
       .fence = EmptyLatency(),
       .bus = bus,
+      .relay = RelayMetrics{.requests = 70,
+                            .closed_in_doubt = 2,
+                            .closed_unserved = 1,
+                            .links = 3,
+                            .waiting_clients = 4,
+                            .longest_wait_seconds = 1.5},
   };
 }
 

@@ -39,6 +39,7 @@ class NoRelay : public SinglePort {
   bool HasMetPeers() override { return true; }
   bool KnowsTenants() const override { return true; }
   bool HasMajority() const override { return true; }
+  size_t OtherMembers() const override { return 0; }
   void SendFile(Client&) override {}
   void NoteService(std::string_view) override {}
   Verdict Admit(Request&) override { return std::nullopt; }
@@ -150,6 +151,24 @@ TEST_F(AllNodesTest, SubscribeIsConfirmedOnlyAfterTheOtherNodeKnowsAndBeforeAnyM
             "*3\r\n$9\r\nsubscribe\r\n$4\r\nnews\r\n:1\r\n"
             "*3\r\n$7\r\nmessage\r\n$4\r\nnews\r\n$5\r\nearly\r\n");
   EXPECT_EQ(Call(two_, {"PUBLISH", "news", "heard"}), ":1\r\n");
+}
+
+TEST_F(AllNodesTest, TheOrdinaryPortAwaitsANodeThatFiltersOnlyBriefly) {
+  one_.client.single_port = false;
+  Call(two_, {"PUBLISH", "news", "unheard"});
+  one_.Run({"SUBSCRIBE", "news"});
+  EXPECT_EQ(one_.Sent(), "");
+  Deliver();
+  EXPECT_EQ(one_.Sent(), "*3\r\n$9\r\nsubscribe\r\n$4\r\nnews\r\n:1\r\n");
+  one_.test.dispatcher().ExecuteParked(one_.client);
+
+  one_.Run({"SUBSCRIBE", "more"});
+  EXPECT_EQ(one_.Sent(), "");
+  Engine& engine = one_.test.engine();
+  engine.blocked.EndDue(engine.now_ms + 50);
+  EXPECT_EQ(one_.Sent(), "*3\r\n$9\r\nsubscribe\r\n$4\r\nmore\r\n:2\r\n");
+  Deliver();
+  EXPECT_EQ(one_.Sent(), "");
 }
 
 TEST_F(AllNodesTest, PublishDoesNotWaitForANodeWithoutSubscribers) {

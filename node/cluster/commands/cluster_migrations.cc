@@ -234,9 +234,11 @@ void ReplyRecord(Reply& reply, const MigrationRecord& record) {
   number("create_time", record.created_ms / kMillisPerSecond);
   number("last_update_time", record.updated_ms / kMillisPerSecond);
   number("last_ack_time", record.last_ack_ms / kMillisPerSecond);
-  text("state", MoveStageName(record.stage));
+  // In Valkey only the source reports a cancellation. The target's import has failed.
+  const bool cancelled_import = !record.exporting && record.stage == MoveStage::kCancelled;
+  text("state", MoveStageName(cancelled_import ? MoveStage::kFailed : record.stage));
   text("message", record.message);
-  number("cow_size", 0);
+  number("cow_size", static_cast<int64_t>(record.cow_bytes));
   number("remaining_repl_size", static_cast<int64_t>(record.remaining_bytes));
 }
 

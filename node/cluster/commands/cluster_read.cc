@@ -6,6 +6,7 @@
 #include "node/cluster/commands/cluster_family.h"
 #include "node/cluster/commands/cluster_migrations.h"
 #include "node/cluster/migration/migration_history.h"
+#include "node/cluster/migration/migration_manager.h"
 #include "node/cluster/pubsub/forwarder.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
@@ -60,7 +61,8 @@ Health HealthOf(const ClusterState& state) {
 }
 
 // The fields of the bus between nodes.
-std::string BusFields(const ClusterFamily& family, const ClusterPicture& picture) {
+std::string BusFields(const ClusterFamily& family, const ClusterPicture& picture,
+                      uint64_t overflows) {
   const PubSubForwarder::Stats forwarder =
       family.forwarder == nullptr ? PubSubForwarder::Stats() : family.forwarder->stats();
   const auto messages = [](std::string_view way, uint64_t pings, uint64_t meets, uint64_t publish) {
@@ -86,7 +88,7 @@ std::string BusFields(const ClusterFamily& family, const ClusterPicture& picture
       "\r\ncluster_stats_bytes_received:", all.bytes_received,
       "\r\ncluster_stats_pubsub_bytes_sent:", published.bytes_sent,
       "\r\ncluster_stats_pubsub_bytes_received:", published.bytes_received,
-      "\r\ntotal_cluster_links_buffer_limit_exceeded:0",
+      "\r\ntotal_cluster_links_buffer_limit_exceeded:", overflows,
       "\r\ncluster_stats_messages_publish_spared:", forwarder.spared,
       "\r\ncluster_stats_messages_publish_lost:", forwarder.lost, "\r\n");
 }
@@ -143,14 +145,15 @@ void Info(CommandContext& ctx, Args) {
                             "\r\ncluster_nodes_fail:", health.nodes.dead,
                             "\r\ncluster_voting_nodes_pfail:", health.primaries.suspect,
                             "\r\ncluster_voting_nodes_fail:", health.primaries.dead);
-  text += StrCat("\r\ncluster_known_nodes:", std::max<size_t>(1, map.data().nodes.size()),
-                 "\r\ncluster_size:", health.primaries.all(),
-                 "\r\ncluster_current_epoch:", map.data().current_epoch,
-                 "\r\ncluster_my_epoch:", shard == nullptr ? 0 : shard->epoch, "\r\n",
-                 BusFields(ctx.family<ClusterFamily>(), state->picture()),
-                 ModuleFields("sent", ctx.engine().stats.module_sent),
-                 ModuleFields("received", ctx.engine().stats.module_received),
-                 MigrationFields(ctx.family<ClusterFamily>().migrations), "cluster_enabled:1\r\n");
+  text += StrCat(
+      "\r\ncluster_known_nodes:", std::max<size_t>(1, map.data().nodes.size()),
+      "\r\ncluster_size:", health.primaries.all(),
+      "\r\ncluster_current_epoch:", map.data().current_epoch,
+      "\r\ncluster_my_epoch:", shard == nullptr ? 0 : shard->epoch, "\r\n",
+      BusFields(ctx.family<ClusterFamily>(), state->picture(), ctx.engine().stats.bus_overflows),
+      ModuleFields("sent", ctx.engine().stats.module_sent),
+      ModuleFields("received", ctx.engine().stats.module_received),
+      MigrationFields(ctx.family<ClusterFamily>().migrations), "cluster_enabled:1\r\n");
   if (const auto& fields = ctx.family<ClusterFamily>().health_fields) text += fields();
   ctx.reply().Verbatim("txt", text);
 }
@@ -176,7 +179,12 @@ void CountKeysInSlot(CommandContext& ctx, Args args) {
   const std::optional<int64_t> slot = ParseInt64(args[2]);
   if (!slot.has_value()) return ctx.reply().Error(errors::kNotInteger);
   if (*slot < 0 || *slot >= slots::kSlotCount) return ctx.reply().Error("Invalid slot");
-  ctx.reply().Integer(static_cast<int64_t>(ctx.db().slot_size(static_cast<int>(*slot))));
+  uint64_t keys = ctx.db().slot_size(static_cast<int>(*slot));
+  // As in Valkey, the count shows a move's progress on the target and its replicas.
+  if (const MigrationManager* moves = ctx.family<ClusterFamily>().running_moves) {
+    keys += moves->CountStagedKeys(ctx.db().index(), static_cast<slots::Slot>(*slot));
+  }
+  ctx.reply().Integer(static_cast<int64_t>(keys));
 }
 
 void GetKeysInSlot(CommandContext& ctx, Args args) {

@@ -283,12 +283,16 @@ void Shards(CommandContext& ctx, Args) {
 void Links(CommandContext& ctx, Args) {
   const ClusterState* state = StateOrRefuse(ctx);
   if (state == nullptr) return;
+  const auto& bus_stats = ctx.family<ClusterFamily>().bus_stats;
+  bus::TransportStats stats = bus_stats == nullptr ? bus::TransportStats() : bus_stats();
   Reply& reply = ctx.reply();
   Reply::Deferred length = reply.DeferArray();
   size_t count = 0;
   for (const PeerHealth& peer : state->picture().peers) {
     if (!peer.connected) continue;
     for (const std::string_view direction : {"to", "from"}) {
+      const auto queued =
+          static_cast<int64_t>(direction == "to" ? stats.queued_bytes[peer.node] : 0);
       ++count;
       reply.Map(6);
       reply.Bulk("direction");
@@ -300,9 +304,9 @@ void Links(CommandContext& ctx, Args) {
       reply.Bulk("events");
       reply.Bulk("rw");
       reply.Bulk("send-buffer-allocated");
-      reply.Integer(0);
+      reply.Integer(queued);
       reply.Bulk("send-buffer-used");
-      reply.Integer(0);
+      reply.Integer(queued);
     }
   }
   reply.Finish(length, count);

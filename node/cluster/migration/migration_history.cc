@@ -58,6 +58,7 @@ void MigrationHistory::Update(const slots::PlanId& plan, const Progress& progres
   record.keys = progress.keys;
   record.bytes = progress.bytes;
   record.remaining_bytes = progress.remaining_bytes;
+  record.cow_bytes = progress.cow_bytes;
   record.last_ack_ms = std::max(record.last_ack_ms, progress.last_ack_ms);
   if (record.stage != progress.stage) record.updated_ms = now_ms;
   if (progress.stage == MoveStage::kFenced && record.fenced_ms == 0) record.fenced_ms = now_ms;

@@ -49,11 +49,12 @@ struct MigrationRecord {
   std::string message;      // Why it failed.
   int64_t created_ms = 0;   // Unix time.
   int64_t updated_ms = 0;   // Of the last change of stage.
-  int64_t last_ack_ms = 0;  // Of an export: when the target was last heard of.
+  int64_t last_ack_ms = 0;  // When the other side was last heard.
   int64_t fenced_ms = 0;    // When writes began to wait; 0: they have not.
   uint64_t keys = 0;        // Sent or received so far.
   uint64_t bytes = 0;
   uint64_t remaining_bytes = 0;  // Of an export: not yet acknowledged.
+  uint64_t cow_bytes = 0;        // Of an export that has forked: its child's most private memory.
 };
 
 struct MigrationTotals {
@@ -88,6 +89,7 @@ class MigrationHistory {
     uint64_t bytes = 0;
     uint64_t remaining_bytes = 0;
     int64_t last_ack_ms = 0;
+    uint64_t cow_bytes = 0;
   };
   // REQUIRES: it runs.
   void Update(const slots::PlanId& plan, const Progress& progress, int64_t now_ms);

@@ -316,6 +316,7 @@ void SlotExport::ForkForModules() {
 
 bool SlotExport::StepWalk(absl::FunctionRef<bool()> out_of_time) {
   const bool walked = walk_->Step(out_of_time);
+  cow_bytes_ = walk_->cow_bytes();
   if (walk_->has_child()) return false;
   child_.reset();
   MigrationSource::Output out;
@@ -371,7 +372,8 @@ void SlotExport::UpdateHistory(int64_t now_ms) {
        .keys = machine_.entries_sent(),
        .bytes = machine_.stream().sent(),
        .remaining_bytes = machine_.stream().lag(),
-       .last_ack_ms = now_ms - absl::ToInt64Milliseconds(Now() - machine_.last_ack())},
+       .last_ack_ms = now_ms - absl::ToInt64Milliseconds(Now() - machine_.last_ack()),
+       .cow_bytes = cow_bytes_},
       now_ms);
 }
 

@@ -130,6 +130,7 @@ class SlotExport : private SnapshotConsumer {
   std::unique_ptr<SnapshotWalk> walk_;
   std::optional<AnnouncedChild> child_;  // Set while the walk has a child process.
   bool owes_announcement_ = false;       // The walk has forked since the last step.
+  uint64_t cow_bytes_ = 0;               // SnapshotWalk::cow_bytes() after the last step.
   // Whole databases whose FLUSHDB is in the stream. The walk still hands out their older keys.
   std::set<int> flushed_;
   bool wants_walk_ = false;       // The walk starts as soon as no other snapshot has the slots.

@@ -121,6 +121,12 @@ void PeerFrames::Tick() {
   }
 }
 
+void PeerFrames::AddBacklogs(std::map<slots::NodeId, uint64_t>& bytes) const {
+  for (const auto& [to, queue] : queues_) {
+    bytes[to] += WaitingCost(queue.frames.front()) + queue.later_bytes;
+  }
+}
+
 void PeerFrames::Receive(const slots::NodeId& from, std::string_view bytes, Deliver deliver) {
   if (IsPart(bytes)) return ReceivePart(from, bytes.substr(1), deliver);
   if (TagOf(bytes) != PubSubTag::kBatch) return deliver(bytes);

@@ -67,6 +67,8 @@ class PeerFrames {
   // Sends more of what waits. Call every few milliseconds while has_backlog().
   void Tick();
   bool has_backlog() const { return !queues_.empty(); }
+  // Adds the memory of the frames that wait for each node.
+  void AddBacklogs(std::map<slots::NodeId, uint64_t>& bytes) const;
   // Calls `deliver` for each frame that the bytes contain or complete.
   void Receive(const slots::NodeId& from, std::string_view bytes, Deliver deliver);
   // Frames to or from the node may have been lost.

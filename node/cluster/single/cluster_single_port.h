@@ -49,6 +49,7 @@ class ClusterSinglePort final : public SinglePort {
     exports_.Tick();
   }
   slots::NodeId UnreachableOwner() const { return relay_.UnreachableOwner(); }
+  RelayStats MeasureRelay() const { return relay_.Measure(); }
 
   // SinglePort.
   void Resolve(Client& client) override { catalog_.Resolve(client); }
@@ -69,6 +70,7 @@ class ClusterSinglePort final : public SinglePort {
   bool HasMetPeers() override;
   bool KnowsTenants() const override;
   bool HasMajority() const override { return state_.picture().has_majority; }
+  size_t OtherMembers() const override { return state_.picture().peers.size(); }
   Verdict Admit(Request& request) override { return admission_.Admit(request); }
   void Relay(const Request& request) override;
   bool RelaysMore(const Client& client) const override { return relay_.RelaysMore(client); }

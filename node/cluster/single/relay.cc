@@ -77,6 +77,7 @@ RelayedClient* RequestRelay::Find(uint64_t id) const {
 // --- The engine's calls. ---
 
 void RequestRelay::Relay(const Request& request) {
+  ++totals_.requests;
   RelayedClient& relayed = Of(request.client);
   if (relayed.idle()) Schedule(relayed);
   relayed.Add(Capture(request),
@@ -118,6 +119,17 @@ void RequestRelay::SendLastRun(RelayedClient& relayed) {
     relayed.Attach(*link);
     relayed.SendRun(/*waits_for_replicas=*/false);
   }
+}
+
+RelayStats RequestRelay::Measure() const {
+  RelayStats stats{.totals = totals_};
+  for (const auto& [key, link] : links_) stats.open_links += link->open() ? 1 : 0;
+  for (const auto& [id, relayed] : clients_) {
+    if (!relayed->ExpectsPromptReply()) continue;
+    ++stats.waiting_clients;
+    stats.longest_wait_ms = std::max(stats.longest_wait_ms, relayed->waited_ms());
+  }
+  return stats;
 }
 
 // --- Scheduling. ---
@@ -221,6 +233,7 @@ void RequestRelay::Advance(RelayedClient& relayed) {
   if (!request->waits_for_key && relayed.waited_ms() > GiveUpMillis()) {
     ReportPastLimit(engine_, relayed.client(),
                     StrCat("the longest wait for a database's node, ", GiveUpMillis(), " ms"));
+    ++totals_.closed_unserved;
     return relayed.Abort();
   }
   if (HasTimedOut(*request, engine_.now_ms)) return relayed.TimeOut();
@@ -365,7 +378,7 @@ bool RequestRelay::OnFrame(OwnerLink& link, const RelayHead& head, Args words) {
 void RequestRelay::OnLost(OwnerLink& link, bool orderly) {
   for (const auto& [id, relayed] : clients_) {
     if (relayed->link() != &link) continue;
-    relayed->OnLinkLost(orderly);
+    if (!relayed->OnLinkLost(orderly)) ++totals_.closed_in_doubt;
     Schedule(*relayed);
   }
 }

@@ -17,6 +17,7 @@
 #include "node/cluster/single/catalog.h"
 #include "node/cluster/single/creator.h"
 #include "node/cluster/single/owner_link.h"
+#include "node/cluster/single/relay_stats.h"
 #include "node/cluster/single/relayed_client.h"
 #include "node/dispatch/dispatcher.h"
 #include "slots/base/posted_tasks.h"
@@ -57,6 +58,8 @@ class RequestRelay final : private OwnerLink::Receiver {
 
   // An owner for which a request has just found no connection. Zero if there is none.
   slots::NodeId UnreachableOwner() const;
+  // Takes time linear in the number of relayed clients.
+  RelayStats Measure() const;
 
   // Call after each new picture.
   void OnPicture();
@@ -105,6 +108,7 @@ class RequestRelay final : private OwnerLink::Receiver {
   slots::NodeId unreachable_owner_;
   int64_t unreachable_at_ns_ = 0;  // When a request last waited for that owner. Monotonic.
   uint64_t seen_rule_changes_ = 0;
+  RelayStats::Totals totals_;
   bool work_posted_ = false;
   Lifetime lifetime_;
 };

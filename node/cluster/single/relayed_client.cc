@@ -60,6 +60,11 @@ void RelayedClient::Add(RelayedRequest request, bool may_block) {
   requests_.push_back(std::move(request));
 }
 
+bool RelayedClient::ExpectsPromptReply() const {
+  if (idle() || requests_.front().waits_for_key) return false;
+  return sent_ == 0 || client_.single.relay == Relay::kUnderWay;
+}
+
 void RelayedClient::SplitFlush(std::vector<int> numbers) {
   RelayedRequest& last = requests_.front();
   last.role = Role::kFlushLast;
@@ -322,13 +327,14 @@ void RelayedClient::Answer(std::string_view reply) {
 
 // A wait for keys may run again elsewhere. If it had just ended, its element is lost with the
 // reply.
-void RelayedClient::OnLinkLost(bool orderly) {
+bool RelayedClient::OnLinkLost(bool orderly) {
   TakeHeldFrames();
   ForgetProxy();
   const bool in_doubt = sent_ > 0 && !orderly && !owner_waits_;
   sent_ = 0;
   owner_waits_ = false;
   in_doubt ? Abort() : UnblockUnsent();
+  return !in_doubt;
 }
 
 }  // namespace slotmesh::node

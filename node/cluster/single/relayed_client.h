@@ -63,6 +63,8 @@ class RelayedClient {
     return sent_ == 0 && !requests_.empty() ? &requests_.front() : nullptr;
   }
   bool idle() const { return requests_.empty(); }
+  // True if a request is unanswered, and its command is not what makes it wait.
+  bool ExpectsPromptReply() const;
   // The time since the oldest request came, or since an owner last ran it.
   int64_t waited_ms() const { return engine_.now_ms - since_ms_; }
   // While this is set, no run leaves, because the client's own messages are still on their way.
@@ -97,7 +99,8 @@ class RelayedClient {
 
   // Returns false for a frame that the owner cannot have sent in this state.
   bool OnFrame(const RelayHead& head, Args words);
-  void OnLinkLost(bool orderly);
+  // Returns false if it has closed the client, because a request may have run.
+  bool OnLinkLost(bool orderly);
 
  private:
   // The state of the keys that the client has watched at an owner.

@@ -108,6 +108,7 @@ Entry* LoadPayload(CommandContext& ctx, std::string_view key, std::string_view p
   }
   TypeSettings settings = ctx.engine().type_settings;
   settings.sanitize = IsChecked(ctx);
+  if (settings.sanitize) ++ctx.engine().stats.sanitized_payloads;
   const absl::StatusOr<Entry*> entry =
       LoadEntry(key, *value, expiry, settings, ctx.client().database);
   if (entry.ok() && RdbFormOf(value->type).converted && ctx.wants_effects()) {

@@ -1,5 +1,6 @@
 #include "node/commands/sentinel/sentinel.h"
 
+#include <algorithm>
 #include <initializer_list>
 #include <map>
 #include <string>
@@ -41,6 +42,9 @@ Instance OwnInstance(CommandContext& ctx) {
           config.cluster_node_timeout};
 }
 
+// A Sentinel keeps its id across restarts, unlike a server's run id.
+std::string SentinelId(const Engine& engine) { return engine.all_nodes->self().ToHex(); }
+
 using Fields = std::initializer_list<std::pair<std::string_view, std::string_view>>;
 
 // `role` is "master", "slave" or "sentinel". `more` has the fields that only this role has.
@@ -68,13 +72,15 @@ void WriteInstance(Reply& reply, const Instance& instance, std::string_view name
 }
 
 void WritePrimary(CommandContext& ctx, std::string_view name) {
-  // redis-py rejects a primary with fewer other Sentinels than its min_other_sentinels.
-  constexpr std::string_view kOtherSentinels = "2";
+  // redis-py rejects a primary with fewer other Sentinels than its min_other_sentinels. The floor
+  // lets a client that is configured for the usual three Sentinels use a smaller cluster.
+  constexpr size_t kOtherSentinelsMin = 2;
+  const size_t others = std::max(ctx.engine().single_port->OtherMembers(), kOtherSentinelsMin);
   WriteInstance(ctx.reply(), OwnInstance(ctx), name, "master",
                 {{"role-reported", "master"},
                  {"config-epoch", "0"},
                  {"num-slaves", "1"},
-                 {"num-other-sentinels", kOtherSentinels},
+                 {"num-other-sentinels", StrCat(others)},
                  {"quorum", "1"}});
 }
 
@@ -107,23 +113,25 @@ void Replicas(CommandContext& ctx, Args) {
 }
 
 // The request is kOverTls or an empty word. The answer is the IP and the port of that single port,
-// and the run id. It is empty if the node has no such port.
-AllNodes::Answer AnswerSentinels(const Config& config, const ServerIdentity& identity,
-                                 Args request) {
+// and the SentinelId(). It is empty if the node has no such port.
+AllNodes::Answer AnswerSentinels(const Engine& engine, Args request) {
+  const Config& config = engine.config;
   if (request.size() != 1) return {};
   const int64_t port = request[0] == kOverTls ? config.single_tls_port : config.single_port;
   if (port == 0) return {};
   // A member without cluster-announce-ip announces this address on the bus too.
   const SentinelAddress address = WithDirectives(config, "127.0.0.1", StrCat(port));
-  return {address.ip, address.port, identity.run_id};
+  return {address.ip, address.port, SentinelId(engine)};
 }
 
 // Nodes behind a load balancer announce one address, which is listed once. A node without others
 // lists itself, because some clients refuse an empty list.
 void Sentinels(CommandContext& ctx, Args) {
+  Instance own = OwnInstance(ctx);
+  own.run_id = SentinelId(ctx.engine());
   ReplyWhenAnswered(ctx,
                     CallIfAwaitable(ctx, Topic::kSentinels, {ctx.client().tls ? kOverTls : ""}),
-                    [own = OwnInstance(ctx)](Client& client, const AllNodes::Answers& answers) {
+                    [own](Client& client, const AllNodes::Answers& answers) {
                       std::map<SentinelAddress, std::string> others;
                       for (const AllNodes::Answer& answer : answers) {
                         if (answer.size() == 3) others[{answer[0], answer[1]}] = answer[2];
@@ -137,7 +145,7 @@ void Sentinels(CommandContext& ctx, Args) {
                     });
 }
 
-void OwnId(CommandContext& ctx, Args) { ctx.reply().Bulk(OwnInstance(ctx).run_id); }
+void OwnId(CommandContext& ctx, Args) { ctx.reply().Bulk(SentinelId(ctx.engine())); }
 
 // A majority of the voters authorises a failover, as a majority of Sentinels would.
 void CheckQuorum(CommandContext& ctx, Args) {
@@ -224,11 +232,10 @@ SentinelAddress AnnouncedAddress(const Config& config, const Client& client) {
   return WithDirectives(config, IpOf(local), local.substr(local.rfind(':') + 1));
 }
 
-void ServeSentinelToNodes(Engine& engine, const ServerIdentity& identity) {
-  engine.all_nodes->Serve(Topic::kSentinels,
-                          [&engine, &identity](const AllNodes::Caller&, Args request) {
-                            return AnswerSentinels(engine.config, identity, request);
-                          });
+void ServeSentinelToNodes(Engine& engine) {
+  engine.all_nodes->Serve(Topic::kSentinels, [&engine](const AllNodes::Caller&, Args request) {
+    return AnswerSentinels(engine, request);
+  });
 }
 
 }  // namespace slotmesh::node

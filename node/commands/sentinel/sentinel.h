@@ -28,7 +28,7 @@ struct SentinelAddress {
 SentinelAddress AnnouncedAddress(const Config& config, const Client& client);
 
 // Answers the requests of other nodes for SENTINEL SENTINELS. REQUIRES: cluster mode.
-void ServeSentinelToNodes(Engine& engine, const ServerIdentity& identity);
+void ServeSentinelToNodes(Engine& engine);
 
 }  // namespace slotmesh::node
 

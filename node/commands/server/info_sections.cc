@@ -175,7 +175,7 @@ void InfoClients(const InfoSource& source, InfoText& text) {
   const ClientCounts counts = CountsOf(source, totals);
   text.Section("Clients");
   text.Add("connected_clients", counts.connected);
-  text.Add("cluster_connections", 0);
+  text.Add("cluster_connections", ShowsCluster(source) ? engine.stats.bus.connections : 0);
   text.Add("maxclients", engine.config.maxclients);
   text.Add("client_recent_max_input_buffer", totals.largest_input);
   text.Add("client_recent_max_output_buffer", totals.largest_output);
@@ -194,7 +194,7 @@ void InfoClients(const InfoSource& source, InfoText& text) {
 
 void InfoMemory(const InfoSource& source, InfoText& text) {
   Engine& engine = source.engine;
-  const MemoryReport report = MeasureMemory(engine, source.family);
+  const MemoryReport report = MeasureMemory(engine, source.family, text.memory_bytes());
   const MemoryUse& use = report.allocator;
   // Monitoring divides used_memory by maxmemory, so a database with its own limit supplies both.
   const Database* selected = source.single == nullptr ? nullptr : source.single->selected;
@@ -227,7 +227,7 @@ void InfoMemory(const InfoSource& source, InfoText& text) {
   text.Add("mem_snapshot_buffers", report.snapshot_buffers);
   text.Add("mem_clients_slaves", report.replicas);
   text.Add("mem_clients_normal", report.clients);
-  text.Add("mem_cluster_links", 0);
+  text.Add("mem_cluster_links", report.cluster_links);
   text.Add("mem_aof_buffer", report.aof_buffer);
   static const std::string kAllocator = AllocatorName();
   text.Add("mem_allocator", kAllocator);
@@ -288,7 +288,7 @@ void InfoPersistence(const InfoSource& source, InfoText& text) {
   WriteLoading(source, text);
   text.Add("current_cow_peak", status.cow_bytes);
   text.Add("current_cow_size", status.cow_bytes);
-  text.Add("current_cow_size_age", 0);
+  text.Add("current_cow_size_age", status.cow_age_s);
   const auto keys_total = static_cast<double>(std::max<uint64_t>(status.keys_total, 1));
   text.Add("current_fork_perc", 100 * static_cast<double>(status.keys_done) / keys_total, 2);
   text.Add("current_save_keys_processed", status.keys_done);
@@ -308,7 +308,7 @@ void InfoPersistence(const InfoSource& source, InfoText& text) {
   WriteAof(source.family.persistence.StatusOfAof(), text);
   const ModulesReport* modules = source.family.modules;
   text.Add("module_fork_in_progress", modules != nullptr && modules->has_child());
-  text.Add("module_fork_last_cow_size", 0);
+  text.Add("module_fork_last_cow_size", source.engine.stats.module_fork_cow_bytes);
   text.Add("snapshot_spilled_bytes", source.family.snapshot_buffers.spilled_bytes());
   if (source.family.write_backup_info != nullptr) source.family.write_backup_info(text);
 }

@@ -4,12 +4,13 @@
 
 #include "absl/functional/function_ref.h"
 #include "node/commands/server/info_sections.h"
+#include "node/commands/server/memory_report.h"
 #include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {
 
-// Entries looked at for a database's mean time to live.
+// Entries looked at for a database's mean time to live, and for the share of overdue keys.
 constexpr size_t kTtlSamples = 64;
 constexpr double kBytesPerKilobyte = 1024;
 
@@ -42,6 +43,32 @@ int64_t MeanTtl(Engine& engine, const Database& db) {
   return count == 0 ? 0
                     : static_cast<int64_t>(static_cast<double>(sum) * kTtlSamples /
                                            static_cast<double>(count));
+}
+
+// Estimates how many of a hundred keys with an expiry are overdue. Each database gets its share of
+// the samples.
+double StalePercent(Engine& engine) {
+  const Keyspace& keyspace = engine.keyspace;
+  uint64_t keys = 0;
+  for (const int index : keyspace.indexes()) {
+    const Database& db = keyspace.database(index);
+    if (db.expiring() > 0) keys += db.size();
+  }
+  if (keys == 0) return 0;
+  uint64_t expiring = 0;
+  uint64_t stale = 0;
+  uint64_t passed = 0;
+  for (const int index : keyspace.indexes()) {
+    const Database& db = keyspace.database(index);
+    if (db.expiring() == 0) continue;
+    const uint64_t taken = passed * kTtlSamples / keys;
+    passed += db.size();
+    db.Sample(engine.random, passed * kTtlSamples / keys - taken, [&](int, const Entry& entry) {
+      if (entry.has_expiry()) ++expiring;
+      if (entry.IsExpired(engine.now_ms)) ++stale;
+    });
+  }
+  return Percent(stale, expiring);
 }
 
 uint64_t CommandMicros(const Engine& engine) {
@@ -92,7 +119,7 @@ void AddAclDenials(const ServerStats::AclDenials& denials, InfoText& text) {
 void InfoDebug(const InfoSource& source, InfoText& text) {
   const LoopStats& loop = source.engine.stats.loop;
   text.Section("Debug");
-  text.Add("eventloop_duration_aof_sum", 0);
+  text.Add("eventloop_duration_aof_sum", loop.aof_micros);
   text.Add("eventloop_duration_cron_sum", loop.timer_micros);
   text.Add("eventloop_duration_max", loop.longest_micros);
   text.Add("eventloop_cmd_per_cycle_max", loop.most_commands);
@@ -111,7 +138,7 @@ void InfoStats(const InfoSource& source, InfoText& text) {
   text.Add("sync_partial_err", stats.partial_syncs_refused);
   text.Add("expired_keys", keys.expired);
   text.Add("expired_fields", stats.expired_fields);
-  text.Add("expired_stale_perc", 0, 2);
+  text.Add("expired_stale_perc", StalePercent(source.engine), 2);
   text.Add("expired_time_cap_reached_count", stats.expiry_slices_cut);
   text.Add("expire_cycle_cpu_milliseconds", stats.expiry_micros / 1000);
   text.Add("evicted_keys", keys.evicted);
@@ -130,7 +157,7 @@ void InfoStats(const InfoSource& source, InfoText& text) {
   text.Add("latest_fork_usec", stats.latest_fork_micros);
   text.Add("total_forks", stats.forks);
   text.Add("migrate_cached_sockets", stats.migrate_cached_sockets);
-  text.Add("slave_expires_tracked_keys", 0);
+  text.Add("slave_expires_tracked_keys", source.engine.replication.own_expiries);
   const int64_t defrag_ms = stats.defrag.current_ms(source.engine.now_ms);
   text.Add("active_defrag_hits", stats.defrag.moved);
   text.Add("active_defrag_misses", stats.defrag.stayed);
@@ -141,9 +168,9 @@ void InfoStats(const InfoSource& source, InfoText& text) {
   text.Add("tracking_total_keys", messages.tracking.keys());
   text.Add("tracking_total_items", messages.tracking.items());
   text.Add("tracking_total_prefixes", messages.tracking.prefixes());
-  text.Add("unexpected_error_replies", 0);
+  text.Add("unexpected_error_replies", stats.replayed_errors);
   text.Add("total_error_replies", stats.error_replies);
-  text.Add("dump_payload_sanitizations", 0);
+  text.Add("dump_payload_sanitizations", stats.sanitized_payloads);
   text.Add("total_reads_processed", stats.reads);
   text.Add("total_writes_processed", stats.writes);
   text.Add("io_threaded_reads_processed", stats.threaded_reads);

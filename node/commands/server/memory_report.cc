@@ -14,9 +14,10 @@ ClientTotals MeasureClients(const Engine& engine, const ClientTable& clients) {
   return totals;
 }
 
-MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family) {
+MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family, uint64_t own_bytes) {
   MemoryReport report;
   report.allocator = family.allocator.Read(engine.now_ms);
+  report.allocator.allocated_bytes = Above(report.used(), own_bytes);
   report.resident = family.allocator.process_resident_bytes();
   engine.stats.peak_memory_bytes = std::max(engine.stats.peak_memory_bytes, report.used());
   report.peak = engine.stats.peak_memory_bytes;
@@ -26,6 +27,7 @@ MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family) {
     report.backlog = Above(replication->backlog_bytes(), report.replicas);
   }
   report.clients = MeasureClients(engine, family.clients).memory_bytes;
+  report.cluster_links = engine.stats.bus.queued_bytes;
   report.aof_buffer = family.persistence.StatusOfAof().buffer_memory_bytes;
   report.snapshot_buffers = family.snapshot_buffers.bytes();
   if (family.scripts != nullptr) {

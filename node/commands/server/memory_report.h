@@ -35,6 +35,7 @@ struct MemoryReport {
   uint64_t backlog = 0;   // Of the replication stream,
   uint64_t replicas = 0;  // and what slow replicas need beyond it.
   uint64_t clients = 0;
+  uint64_t cluster_links = 0;  // Frames that wait to be sent to other nodes.
   uint64_t aof_buffer = 0;
   uint64_t snapshot_buffers = 0;
   uint64_t scripts = 0;    // Texts of scripts that are cached,
@@ -45,8 +46,8 @@ struct MemoryReport {
 
   uint64_t used() const { return allocator.allocated_bytes; }
   uint64_t overhead() const {
-    return startup + backlog + replicas + clients + aof_buffer + snapshot_buffers + scripts +
-           libraries + tables;
+    return startup + backlog + replicas + clients + cluster_links + aof_buffer + snapshot_buffers +
+           scripts + libraries + tables;
   }
   uint64_t dataset() const { return Above(used(), overhead()); }
   // What came after the start.
@@ -55,8 +56,9 @@ struct MemoryReport {
   double peak_percent() const { return Percent(used(), peak); }
 };
 
-// Takes some microseconds, and more with many clients.
-MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family);
+// Takes some microseconds, and more with many clients. Leaves out `own_bytes`, which the caller has
+// allocated only to write its report. A full node would otherwise appear to exceed maxmemory.
+MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family, uint64_t own_bytes = 0);
 
 }  // namespace slotmesh::node
 

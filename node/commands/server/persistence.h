@@ -15,6 +15,7 @@ namespace slotmesh::node {
 
 struct PersistenceStatus {
   bool saving = false;      // In the background.
+  bool scheduled = false;   // That save has not begun its snapshot yet.
   int64_t last_save_s = 0;  // Unix time.
   bool last_background_ok = true;
   int64_t last_seconds = -1;     // That the last one in the background took.
@@ -25,6 +26,7 @@ struct PersistenceStatus {
   uint64_t keys_loaded = 0;  // At the last load.
   uint64_t keys_expired = 0;
   uint64_t cow_bytes = 0;  // Of the children of all running snapshots.
+  int64_t cow_age_s = 0;   // Of the oldest measurement in `cow_bytes`.
   uint64_t last_cow_bytes = 0;
 };
 

@@ -138,7 +138,7 @@ void MemoryStats(CommandContext& ctx, Args) {
   Pair(reply, "replication.backlog", report.backlog);
   Pair(reply, "clients.slaves", report.replicas);
   Pair(reply, "clients.normal", report.clients);
-  Pair(reply, "cluster.links", 0);
+  Pair(reply, "cluster.links", report.cluster_links);
   Pair(reply, "aof.buffer", report.aof_buffer);
   Pair(reply, "lua.caches", report.scripts);
   Pair(reply, "functions.caches", report.libraries);

@@ -5,6 +5,7 @@ load("//node/commands/testing:scripts.bzl", "script_test")
 cc_folder(
     name = "commands",
     deps = [
+        "//node/dispatch",
         "//node/engine",
         "//node/json",
         "//node/registry",

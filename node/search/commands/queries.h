@@ -11,6 +11,7 @@
 #include <memory>
 
 #include "absl/container/flat_hash_map.h"
+#include "node/dispatch/command_accounting.h"
 #include "node/engine/command_context.h"
 #include "node/search/cluster/coordinator.h"
 
@@ -29,11 +30,11 @@ class Queries {
   };
 
   // `board` is null on a standalone node.
-  Queries(const Site& site, Switchboard* board);
+  Queries(const Site& site, Switchboard* board, CommandAccounting& accounting);
   ~Queries();
 
-  // The words start with the index's name. REQUIRES: `then` is set exactly if the request deletes.
-  void Run(CommandContext& ctx, std::shared_ptr<LiveIndex> index, Args words,
+  // `args[1]` is the index's name. REQUIRES: `then` is set exactly if the request deletes.
+  void Run(CommandContext& ctx, std::shared_ptr<LiveIndex> index, Args args,
            const Coordinator::Options& options, Continuation then = nullptr);
 
   // The clients get no reply.
@@ -49,6 +50,7 @@ class Queries {
 
   const Site site_;
   Switchboard* const board_;
+  CommandAccounting& accounting_;
   absl::flat_hash_map<const Waiting*, std::unique_ptr<Waiting>> waiting_;
   Counters counters_;
 };

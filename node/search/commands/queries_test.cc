@@ -169,6 +169,21 @@ TEST_F(QueriesTest, AQueryFollowsNewFieldsButNotNewPrefixes) {
   EXPECT_EQ(node_.Await(*client_), "-ERR i: no such index");
 }
 
+TEST_F(QueriesTest, AQueryOfManySlicesIsLoggedOnceWithItsWholeTime) {
+  SlowLog& log = node_.engine.slow_log;
+  log.set_threshold(0);
+  log.Clear();
+  node_.Send(*client_, kLoadAll);
+  ASSERT_TRUE(client_->waits());
+  node_.test.AdvanceMillis(5000);
+  node_.Await(*client_);
+  ASSERT_EQ(log.entries().size(), 1);
+  EXPECT_EQ(log.entries().front().words,
+            (std::vector<std::string>{"FT.SEARCH", "i", "*", "LIMIT", "0", "100000"}));
+  EXPECT_GT(log.entries().front().amount, 5'000'000);
+  EXPECT_EQ(node_.engine.registry.Find("ft.search")->stats().latency->count(), 1);
+}
+
 TEST_F(QueriesTest, AQueryFailsIfTheScanOutlastsIt) {
   node_.Define("SCHEMA n TAG");
   EXPECT_EQ(node_.Call("FT.SEARCH i * TIMEOUT 5"),

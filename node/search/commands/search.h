@@ -20,6 +20,7 @@ struct SearchFamily {
   struct Dependencies {
     Engine& engine;
     KeyspaceListener& listener;
+    CommandAccounting& accounting;
     Log& log;
     Scheduler::Host loop;
     Membership* cluster = nullptr;
@@ -35,7 +36,7 @@ struct SearchFamily {
         site{deps.engine, scheduler, indexes, holdings},
         board(deps.cluster == nullptr ? nullptr
                                       : std::make_unique<Switchboard>(site, *deps.cluster)),
-        queries(site, board.get()) {}
+        queries(site, board.get(), deps.accounting) {}
 
   SharedChanges* shared;
   IndexCatalog catalog;

@@ -31,7 +31,7 @@ void RunRequest(CommandContext& ctx, Args args, RequestKind kind) {
   if (index == nullptr) return;
   const Client& client = ctx.client();
   ctx.family<SearchFamily>().queries.Run(
-      ctx, std::move(index), args.subspan(1),
+      ctx, std::move(index), args,
       {.kind = kind,
        .synced = IsSynced(ctx.engine(), client),
        .prefers_replicas = client.readonly && !client.single_port,
@@ -53,7 +53,7 @@ void FtUnsupported(CommandContext& ctx, Args /*args*/) {
 
 void DeleteDocuments(CommandContext& ctx, const std::shared_ptr<const Definition>& definition,
                      std::function<void(Client&)> then) {
-  const std::string_view words[] = {definition->name};
+  const std::string_view words[] = {"FT.INFO", definition->name};
   std::shared_ptr<LiveIndex> index = OpenIndex(ctx, definition->name, AclAccess::kWrite);
   if (index == nullptr) return;
   // The request is that of FT.INFO, which has no further words.

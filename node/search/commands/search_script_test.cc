@@ -18,8 +18,8 @@ int main(int argc, char** argv) {
   const auto make_family = [&](TestEngine& test) {
     const search::Scheduler::Host loop = {test.clock(), std::bind_front(&TestEngine::Post, &test),
                                           std::bind_front(&TestEngine::PostAfter, &test)};
-    auto family = std::make_shared<search::SearchFamily>(
-        search::SearchFamily::Dependencies{test.engine(), test.listener(), log, loop});
+    auto family = std::make_shared<search::SearchFamily>(search::SearchFamily::Dependencies{
+        test.engine(), test.listener(), test.dispatcher().accounting(), log, loop});
     family->catalog.SetOffered(true);
     return family;
   };

@@ -23,6 +23,9 @@ constexpr CommandSpec SearchRow(Flag flags, CommandSpec row) {
 }
 
 constexpr CommandSpec Reading(const CommandSpec& row) { return SearchRow(Flag::kReadOnly, row); }
+constexpr CommandSpec Querying(const CommandSpec& row) {
+  return SearchRow(Flag::kReadOnly | Flag::kWorksInBackground, row);
+}
 constexpr CommandSpec Adding(const CommandSpec& row) {
   return SearchRow(Flag::kWrite | Flag::kDenyOom, row);
 }
@@ -40,11 +43,11 @@ constexpr CommandSpec kSearchRows[] = {
              .handler = &FtList,
              .arity = Arity::Exactly(1),
              .summary = "Lists the indexes of the database."}),
-    Reading({.name = "ft.aggregate",
-             .handler = &FtAggregate,
-             .arity = Arity::AtLeast(3),
-             .summary = "Groups, transforms and sorts the documents that match a query.",
-             .arguments = "index query [option+]"}),
+    Querying({.name = "ft.aggregate",
+              .handler = &FtAggregate,
+              .arity = Arity::AtLeast(3),
+              .summary = "Groups, transforms and sorts the documents that match a query.",
+              .arguments = "index query [option+]"}),
     Adding({.name = "ft.aliasadd",
             .handler = &FtAliasAdd,
             .arity = Arity::Exactly(3),
@@ -81,16 +84,16 @@ constexpr CommandSpec kSearchRows[] = {
               .arity = Arity::AtLeast(2),
               .summary = "Removes an index, and with DD its documents.",
               .arguments = "index [!DD]"}),
-    Reading({.name = "ft.info",
-             .handler = &FtInfo,
-             .arity = Arity::Exactly(2),
-             .summary = "Returns the definition and the size of an index.",
-             .arguments = "index"}),
-    Reading({.name = "ft.search",
-             .handler = &FtSearch,
-             .arity = Arity::AtLeast(3),
-             .summary = "Returns the documents that match a query.",
-             .arguments = "index query [option+]"}),
+    Querying({.name = "ft.info",
+              .handler = &FtInfo,
+              .arity = Arity::Exactly(2),
+              .summary = "Returns the definition and the size of an index.",
+              .arguments = "index"}),
+    Querying({.name = "ft.search",
+              .handler = &FtSearch,
+              .arity = Arity::AtLeast(3),
+              .summary = "Returns the documents that match a query.",
+              .arguments = "index query [option+]"}),
     Unsupported("ft.add"),
     Unsupported("ft.config"),
     Unsupported("ft.cursor"),

@@ -28,7 +28,8 @@ class SearchNode final : private ClientHost, private Log {
                            {GenericCommands(),
                             [](TestEngine&) { return std::make_shared<GenericFamily>(); }}},
               .cluster = has_slots}),
-        family({engine, test.listener(), *this, MakeLoop(), cluster}) {
+        family(
+            {engine, test.listener(), test.dispatcher().accounting(), *this, MakeLoop(), cluster}) {
     CHECK(engine.registry.AddFamily(SearchCommands(), &family).ok());
     family.catalog.SetOffered(true);
     test.clock().nanos_per_look = Scheduler::kSliceNanos;
