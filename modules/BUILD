@@ -108,11 +108,13 @@ script_test(
 script_test(
     name = "newer_interfaces_test",
     data = [
+        "//modules/testing:argv.so",
         "//modules/testing:labels.so",
         "//modules/testing:redis8.so",
         "//modules/testing:valkey9.so",
     ],
     scripts = [
+        "scripts/argv.script",
         "scripts/labels.script",
         "scripts/redis8.script",
         "scripts/valkey9.script",

@@ -48,6 +48,8 @@ struct RedisModuleCallReply {
   RedisModuleCallReply* Element(size_t index);
   // Null if there is none.
   RedisModuleCallReply* Attribute() { return attribute_.get(); }
+  // Its bytes, attributes included.
+  std::string_view whole() const { return whole_; }
   bool is_root() const { return root_ == this; }
   // Null if there is none. REQUIRES: the reply is not read any more.
   std::unique_ptr<slotmesh::node::Client> TakeWriter() { return std::move(writer_); }

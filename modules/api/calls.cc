@@ -1,4 +1,6 @@
 // RM_Call, and reading its replies.
+#include "modules/api/calls.h"
+
 #include <cerrno>
 #include <climits>
 #include <cstdarg>
@@ -125,15 +127,9 @@ inline void Prepare(node::Client& client, const RedisModuleCtx& ctx, const Marks
   client.write_safety = ctx.client->write_safety;
 }
 
-void FreeReply(void* thing) {
-  auto* reply = static_cast<RedisModuleCallReply*>(thing);
-  if (reply->type == REDISMODULE_REPLY_PROMISE) {
-    TheModules().part<PromisePart>().Release(*reply);
-  }
-  if (std::unique_ptr<node::Client> writer = reply->TakeWriter(); writer != nullptr) {
-    TheModules().call_clients().GiveBack(std::move(writer));
-  }
-  delete reply;
+void FreeReply(void* reply) {
+  ReleaseCallReply(
+      std::unique_ptr<RedisModuleCallReply>(static_cast<RedisModuleCallReply*>(reply)));
 }
 
 RedisModuleCallReply* Track(RedisModuleCtx* ctx, std::unique_ptr<RedisModuleCallReply> made) {
@@ -158,10 +154,11 @@ void LeaveNothing(node::Engine& engine, node::Client& client) {
   }
 }
 
-// Null, and errno says why, or the reply.
-RedisModuleCallReply* Run(RedisModuleCtx* ctx, const FormattedWords& request) {
+}  // namespace
+
+std::unique_ptr<RedisModuleCallReply> RunCall(RedisModuleCtx* ctx, node::Args words,
+                                              const Marks& marks) {
   Modules& modules = ctx->modules;
-  const Marks& marks = request.marks();
   node::ModuleCall call = RulesOf(marks, *ctx);
   const bool may_wait = marks.may_block && !marks.dry_run && MayWait(*ctx);
   call.dry_run = call.dry_run || may_wait;  // The checks come first.
@@ -176,27 +173,37 @@ RedisModuleCallReply* Run(RedisModuleCtx* ctx, const FormattedWords& request) {
     client->reply().ClearErrors();
   } else {
     if (ctx->module != nullptr) ++ctx->module->calls;
-    (void)modules.active_dispatcher().ExecuteForModule(*client, request.words(), call);
+    (void)modules.active_dispatcher().ExecuteForModule(*client, words, call);
     if (ctx->module != nullptr) --ctx->module->calls;
     if (call.refusal) error = ErrnoOf(*call.refusal);
   }
   modules.TouchKeyspace();
   if (client->has_unsent_write && ctx->client != nullptr) ctx->client->has_unsent_write = true;
-  RedisModuleCallReply* reply = nullptr;
+  std::unique_ptr<RedisModuleCallReply> reply;
   errno = error;
   const bool shown = error == 0 ? !call.dry_run : marks.errors_as_replies;
   if (may_wait && error == 0) {
-    reply = Track(ctx, modules.part<PromisePart>().Run(
-                           *ctx, request.words(), call.audience,
-                           [&](node::Client& waiting) { Prepare(waiting, *ctx, marks); }));
+    reply = modules.part<PromisePart>().Run(
+        *ctx, words, call.audience, [&](node::Client& waiting) { Prepare(waiting, *ctx, marks); });
   } else if (shown) {
     LeaveNothing(ctx->engine(), *client);
-    return Track(ctx, std::make_unique<RedisModuleCallReply>(std::move(client)));
+    return std::make_unique<RedisModuleCallReply>(std::move(client));
   }
   LeaveNothing(ctx->engine(), *client);
   modules.call_clients().GiveBack(std::move(client));
   return reply;
 }
+
+void ReleaseCallReply(std::unique_ptr<RedisModuleCallReply> reply) {
+  if (reply->type == REDISMODULE_REPLY_PROMISE) {
+    TheModules().part<PromisePart>().Release(*reply);
+  }
+  if (std::unique_ptr<node::Client> writer = reply->TakeWriter(); writer != nullptr) {
+    TheModules().call_clients().GiveBack(std::move(writer));
+  }
+}
+
+namespace {
 
 RedisModuleCallReply* Call(RedisModuleCtx* ctx, const char* name, const char* format,
                            ...) noexcept {
@@ -209,9 +216,10 @@ RedisModuleCallReply* Call(RedisModuleCtx* ctx, const char* name, const char* fo
     errno = EBADF;
     return nullptr;
   }
-  RedisModuleCallReply* const reply = Run(ctx, request);
-  if (reply != nullptr) reply->exact_types = request.marks().exact_types;
-  return reply;
+  std::unique_ptr<RedisModuleCallReply> reply = RunCall(ctx, request.words(), request.marks());
+  if (reply == nullptr) return nullptr;
+  reply->exact_types = request.marks().exact_types;
+  return Track(ctx, std::move(reply));
 }
 
 void FreeCallReply(RedisModuleCallReply* reply) noexcept {

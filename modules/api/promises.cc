@@ -46,7 +46,7 @@ struct PromisePart::Pending : public node::ClientHost {
   node::Client client{0, this};
   const RedisModuleCallReply* promise = nullptr;  // Null: nobody holds it.
   uint64_t caller_id = 0;                         // 0 if the call had no client.
-  RedisModuleOnUnblocked handler = nullptr;
+  Handler handler;
   void* data = nullptr;
   bool ended = false;
 };
@@ -107,11 +107,10 @@ PromisePart::Pending* PromisePart::Find(const RedisModuleCallReply& reply) const
   return found == pending_.end() ? nullptr : found->get();
 }
 
-void PromisePart::OnUnblocked(const RedisModuleCallReply& reply, RedisModuleOnUnblocked handler,
-                              void* data) {
+void PromisePart::OnUnblocked(const RedisModuleCallReply& reply, Handler handler, void* data) {
   Pending* pending = Find(reply);
   if (pending == nullptr) return;
-  pending->handler = handler;
+  pending->handler = std::move(handler);
   pending->data = data;
 }
 

@@ -6,6 +6,7 @@
 #define SLOTMESH_MODULES_API_PROMISES_H_
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -19,6 +20,9 @@ namespace slotmesh::modules {
 
 class PromisePart : public ModulePart {
  public:
+  // Owns `reply`.
+  using Handler = std::function<void(RedisModuleCtx*, RedisModuleCallReply* reply, void* data)>;
+
   explicit PromisePart(Modules& modules);
   ~PromisePart() override;
 
@@ -32,7 +36,7 @@ class PromisePart : public ModulePart {
                                             absl::FunctionRef<void(node::Client&)> prepare);
 
   // Nothing happens if it is no promise.
-  void OnUnblocked(const RedisModuleCallReply& reply, RedisModuleOnUnblocked handler, void* data);
+  void OnUnblocked(const RedisModuleCallReply& reply, Handler handler, void* data);
   // False: it is kept already, or no promise. *data: what the handler would have got.
   bool Abort(const RedisModuleCallReply& reply, void** data);
   // The module has no use for the promise any more; the command goes on.
