@@ -168,8 +168,9 @@ absl::StatusOr<Proposing> ReplicaOf(ClusterState& state, Engine& engine,
   }
   const slots::ShardInfo* own = state.self_shard();
   if (own == shard) return Proposing();
-  const bool leads = own != nullptr && own->primary == state.self_id();
-  if (leads) {
+  // A joiner is about to propose a shard of its own. That entry would undo this one.
+  if (own == nullptr) return OwnShard(state).status();
+  if (own->primary == state.self_id()) {
     if (!own->slots.HashSlots().empty() || engine.keyspace.ordinary_size() > 0) {
       return refuse("To set a master the node must be empty and without assigned slots.");
     }

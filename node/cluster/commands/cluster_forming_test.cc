@@ -78,6 +78,18 @@ TEST_F(ClusterForming, ChangesWaitUntilTheClusterCanDecide) {
   EXPECT_EQ(world.control().state().map()->assigned_slots(), slots::kSlotCount - 1);
 }
 
+TEST_F(ClusterForming, AJoinersOwnShardDoesNotUndoItsReplicate) {
+  const slots::NodeId joiner = FakeControl::NodeIdOf(4);
+  std::unique_ptr<MoveClient> client = world.Add(4, world.control().AddJoiner(4)).Connect();
+  world.Settle();
+  EXPECT_EQ(client->Run(StrCat("CLUSTER REPLICATE ", IdOf(1))), "");
+  EXPECT_FALSE(world.RunUntil([&] { return !client->waits(); }, absl::Seconds(1)));
+  ASSERT_TRUE(
+      world.control().Apply(ledger::ShardCreated{FakeControl::ShardIdOf(4), {joiner, 1}}).ok());
+  EXPECT_EQ(Finish(*client, ""), "+OK\r\n");
+  EXPECT_EQ(world.control().state().map()->ShardOf(joiner)->id, FakeControl::ShardIdOf(1));
+}
+
 TEST_F(ClusterForming, AWaitThatIsTooLongEndsWithWhatIsInItsWay) {
   Seal();
   std::unique_ptr<MoveClient> client = world.node(1).Connect();

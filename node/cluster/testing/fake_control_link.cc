@@ -126,6 +126,11 @@ FakeControlLink& FakeControl::AddLink(const slots::NodeId& id, slots::BootId boo
   return *link;
 }
 
+FakeControlLink& FakeControl::AddJoiner(uint64_t number, slots::BootId boot) {
+  CHECK(Apply(ledger::MemberJoined{InfoOf(number), boot}).ok());
+  return AddLink(NodeIdOf(number), boot);
+}
+
 FakeControlLink& FakeControl::AddNode(uint64_t number, slots::BootId boot) {
   const slots::NodeId id = NodeIdOf(number);
   CHECK(Apply(ledger::MemberJoined{InfoOf(number), boot}).ok());

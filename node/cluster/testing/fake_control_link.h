@@ -95,6 +95,8 @@ class FakeControl {
 
   explicit FakeControl(uint64_t seed);
 
+  // A member that has not created its shard yet.
+  FakeControlLink& AddJoiner(uint64_t number, slots::BootId boot = 1);
   // A member with a shard of its own, primary in it; `number` gives its id and shard id.
   FakeControlLink& AddNode(uint64_t number, slots::BootId boot = 1);
   // A replica of that shard, in sync: it has no shard of its own.
