@@ -20,6 +20,7 @@ namespace slotmesh::node {
 
 class HeldSlots;
 class MigrationHistory;
+class MigrationManager;
 class PubSubForwarder;
 class SlotHandover;
 class StagedMoves;
@@ -32,6 +33,7 @@ struct ClusterFamily {
   const PubSubForwarder* forwarder = nullptr;
   SlotHandover* handover = nullptr;
   StagedMoves* staged = nullptr;
+  const MigrationManager* running_moves = nullptr;
   const HeldSlots* held_slots = nullptr;  // Null: this node claims no slots by itself.
   // Of replication, for CLUSTER FAILOVER on a replica: asks the primary to make way (false if it
   // cannot be asked), and says whether this node has a copy of its data.

@@ -190,6 +190,28 @@ TEST_F(MigrateSlots, AHeldMoveTakesWritesAlongUntilItIsReleased) {
   EXPECT_EQ(Run("GET {a}", 2), "$9\r\nmeanwhile\r\n");
 }
 
+TEST_F(MigrateSlots, TheTargetShowsItsProgress) {
+  const slots::Slot slot = slots::HashSlot("a");
+  const std::string count = StrCat("CLUSTER COUNTKEYSINSLOT ", slot);
+  Run("MSET {a}1 v {a}2 v");
+  world.node(1).engine().holds_slot_moves = true;
+  Migrate(StrCat("SLOTSRANGE ", slot, " ", slot, " NODE ", IdOf(2)));
+  ASSERT_TRUE(world.RunUntil([&] { return Run(count, 2) == ":2\r\n"; }));
+  EXPECT_EQ(Run("DBSIZE", 2), ":0\r\n");
+  EXPECT_EQ(Run("CLUSTER COUNTKEYSINSLOT 0", 2), ":0\r\n");
+
+  world.Advance(absl::Seconds(2));
+  Run("DEL {a}1");
+  ASSERT_TRUE(world.RunUntil([&] { return Run(count, 2) == ":1\r\n"; }));
+  world.Tick();
+  const MigrationRecord& import = world.node(2).history.records().front();
+  EXPECT_GE(import.last_ack_ms - import.created_ms, 2000);
+
+  Run("CLUSTER CANCELSLOTMIGRATIONS");
+  ASSERT_TRUE(world.RunUntil([&] { return Idle(); }));
+  EXPECT_EQ(Run(count, 2), ":0\r\n");
+}
+
 TEST_F(MigrateSlots, CancelStopsExportsOnly) {
   EXPECT_EQ(Run("CLUSTER CANCELSLOTMIGRATIONS"), "-ERR No migrations ongoing\r\n");
   std::unique_ptr<MoveClient> writer = world.node(1).Connect();
@@ -202,10 +224,8 @@ TEST_F(MigrateSlots, CancelStopsExportsOnly) {
   EXPECT_TRUE(world.node(1).state.IsMine(slot));
   EXPECT_EQ(world.node(1).keyspace().size(), 500);
   EXPECT_EQ(world.node(2).keyspace().size(), 0);
-  for (const uint64_t node : {1, 2}) {
-    EXPECT_NE(Run("CLUSTER GETSLOTMIGRATIONS", node).find("$9\r\ncancelled\r\n"),
-              std::string::npos);
-  }
+  EXPECT_NE(Run("CLUSTER GETSLOTMIGRATIONS").find("$9\r\ncancelled\r\n"), std::string::npos);
+  EXPECT_NE(Run("CLUSTER GETSLOTMIGRATIONS", 2).find("$6\r\nfailed\r\n"), std::string::npos);
   EXPECT_EQ(world.node(1).history.totals().exports_failed, 1);
 }
 

@@ -221,6 +221,18 @@ StagedRecovery::RunningImports MigrationManager::ListImports() const {
   return running;
 }
 
+uint64_t MigrationManager::CountStagedKeys(int database, slots::Slot slot) const {
+  uint64_t keys = 0;
+  const auto add = [&](const Staging* staging) {
+    // The move of a whole database stages no ordinary ones.
+    if (staging == nullptr || !staging->keyspace().Has(database)) return;
+    keys += staging->keyspace().database(database).slot_size(slot);
+  };
+  for (const auto& [plan, move] : imports_) add(move->staging());
+  for (const auto& [plan, move] : parts_.staged.moves()) add(move.staging.get());
+  return keys;
+}
+
 // --- Frames and proposals ---
 
 bool MigrationManager::Send(const slots::NodeId& peer, std::string frame) {

@@ -83,6 +83,8 @@ class MigrationManager : private JournalSink, private PictureFollower, private M
   bool imports_running() const { return !imports_.empty(); }
   const Exports& exports() const { return exports_; }
   const Imports& imports() const { return imports_; }
+  // The keys of a hash slot that have arrived and await the commit, on a target or its replica.
+  uint64_t CountStagedKeys(int database, slots::Slot slot) const;
   // Call it when the node has loaded its files, and when more of the journal has become durable.
   void Poll();
 

@@ -5,6 +5,7 @@
 
 #include "node/engine/memory_limit.h"
 #include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 namespace {
@@ -46,6 +47,7 @@ SlotImport::SlotImport(Environment environment, const ledger::MovePlan& plan,
 void SlotImport::OnFrame(const slots::NodeId& from, slots::BootId boot,
                          const MigrationFrame& frame) {
   if (from != source_ || boot != plan().source.boot) return;
+  last_frame_ms_ = env_.engine.clock.WallMicros() / kMicrosPerMilli;
   MigrationTarget::Output out;
   machine_.OnFrame(Now(), frame, &out);
   Perform(out);
@@ -276,7 +278,10 @@ void SlotImport::UpdateHistory(int64_t now_ms) {
   const uint64_t keys =
       staging_ == nullptr ? env_.history.Find(plan().plan)->keys : staging_->entries();
   env_.history.Update(plan().plan,
-                      {.stage = StageOfTarget(phase()), .keys = keys, .bytes = machine_.received()},
+                      {.stage = StageOfTarget(phase()),
+                       .keys = keys,
+                       .bytes = machine_.received(),
+                       .last_ack_ms = last_frame_ms_},
                       now_ms);
 }
 

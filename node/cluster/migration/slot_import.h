@@ -70,6 +70,8 @@ class SlotImport {
   MigrationTarget::Phase phase() const { return machine_.phase(); }
   // kNone, kJournaled or kRejournaling.
   StagedPhase staged_phase() const { return staged_.phase(); }
+  // Null before the first data frame and after a failure.
+  const Staging* staging() const { return staging_.get(); }
   uint64_t staged_keys() const { return staging_ == nullptr ? 0 : staging_->entries(); }
   // True once requests for the slots wait here for the outcome. The owner resumes them after it has
   // installed the picture with the outcome (ClusterState::SettleSlots).
@@ -134,6 +136,7 @@ class SlotImport {
   std::unique_ptr<StagingWalk> walk_;  // Not null in kRejournaling.
   bool skipped_pieces_ = false;        // Pieces were staged while the journal had no reader.
   bool holds_requests_ = false;
+  int64_t last_frame_ms_ = 0;  // Unix time.
   // Journal::data_offset() after the final record. Files and in-sync replicas must reach it.
   std::optional<uint64_t> final_offset_;
   // A recent Journal::data_offset(). Staging pauses if files or replicas lag behind it.

@@ -152,8 +152,11 @@ MoveNode::MoveNode(FakeControl& control, FakeControlLink& link, uint64_t hash_se
       .is_durable = [this](uint64_t offset) { return is_durable == nullptr || is_durable(offset); },
       .part_sizes = kSmallParts,
       .durability_lag_max = 2000});
-  family = {
-      .state = &state, .migrations = &history, .handover = &manager->handover(), .staged = &staged};
+  family = {.state = &state,
+            .migrations = &history,
+            .handover = &manager->handover(),
+            .staged = &staged,
+            .running_moves = &*manager};
   // The rows' own state was made before there was a ClusterState.
   *static_cast<ClusterFamily*>(engine().registry.Find("cluster")->family()) = family;
 }
