@@ -44,6 +44,17 @@ class EndTest(FilesTest):
         if node.is_running():
             os.kill(node.process.pid, signal.SIGCONT)
 
+    def test_debug_restart_saves_and_starts_again(self):
+        node = self.node("restarted", {"enable-debug-command": "yes", "save": "3600 1"})
+        node.start()
+        node.call("SET", "key", "value")
+        first_run = node.info("server")["run_id"]
+        with self.assertRaises(OSError):
+            node.call("DEBUG", "RESTART", 10)
+        wait_until(lambda: log_of(node).count("Ready to accept connections") == 2, 30, "a restart")
+        self.assertNotEqual(node.info("server")["run_id"], first_run)
+        self.assertEqual(node.call("GET", "key"), b"value")
+
     def test_a_replica_that_is_behind_gets_everything_before_the_end(self):
         primary, replica = self.pair()
         self.leave_behind(primary, replica)

@@ -11,6 +11,7 @@ from harness.synced_shard import form_shard
 from harness.waits import node_timeout, wait_until
 
 WRITES = 2000
+NO_SUCCESSOR = "No replica has taken over"
 
 
 def voters(cluster):
@@ -35,6 +36,7 @@ class ShutdownFailoverTest(E2eTest):
         stop(primary)
         wait_until(lambda: not primary.is_running(), 20, "the primary has exited")
         self.assertEqual(primary.process.exit_code(), 0)
+        self.assertNotIn(NO_SUCCESSOR, primary.process.log())
         # If the primary led the ledger, the others may learn of the commit only after an election.
         # That takes up to a quarter of the node timeout, and this wait ends after half of it.
         for node in (replica, other):
@@ -52,6 +54,15 @@ class ShutdownFailoverTest(E2eTest):
 
     def test_shutdown_on_sigterm_failover_promotes_the_replica_first(self):
         self.check_handover(lambda primary: primary.stop(), {"shutdown-on-sigterm": "failover"})
+
+    def test_a_primary_without_a_replica_logs_that_it_keeps_its_slots(self):
+        cluster = Cluster(self.settings, self.path("alone"), 1, {"shutdown-on-sigterm": "failover"})
+        self.addCleanup(cluster.close)
+        cluster.start()
+        primary = cluster.nodes[0]
+        primary.call("CLUSTER", "ADDSLOTSRANGE", 0, 16383)
+        primary.stop()
+        self.assertIn(NO_SUCCESSOR, primary.process.log())
 
 
 if __name__ == "__main__":

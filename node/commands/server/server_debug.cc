@@ -58,6 +58,23 @@ void Sleep(CommandContext& ctx, Args args) {
   ctx.reply().Ok();
 }
 
+// As in Valkey, the settings are written to their file first, and success has no reply.
+void RestartProcess(CommandContext& ctx, Args args) {
+  const std::optional<int64_t> delay_ms = args.size() == 3 ? ParseInt64(args[2]) : 0;
+  if (!delay_ms.has_value()) return ctx.reply().Error(errors::kNotInteger);
+  ServerFamily& family = ctx.family<ServerFamily>();
+  if (!family.settings.file().empty()) {
+    const absl::Status rewritten = family.settings.Rewrite();
+    if (!rewritten.ok()) return ctx.reply().Error(rewritten);
+  }
+  if (family.shutdown.Begin({.now = true, .restart = true}) != ShutdownSequence::Outcome::kEnds) {
+    return ctx.reply().Error("ERR failed to restart the server. Check server logs.");
+  }
+  constexpr auto kDelayMillisMax = static_cast<int64_t>(kSleepSecondsMax * kMillisPerSecond);
+  family.control.Sleep(std::clamp<int64_t>(*delay_ms, 0, kDelayMillisMax) * kMicrosPerMilli);
+  ctx.client().close_after_reply = true;
+}
+
 // Without the type byte and the footer.
 size_t SerialisedLength(const Entry& entry) {
   return DumpEntry(entry, /*compress=*/true).size() - 1 - kDumpFooterSize;
@@ -403,6 +420,8 @@ void DebugHelp(CommandContext& ctx, Args) {
       "RELOAD [MERGE] [NOFLUSH] [NOSAVE]",
       "    Saves to the RDB file, flushes all and loads the file; words leave out steps, or let",
       "    what is loaded replace what is there.",
+      "RESTART [<milliseconds>]",
+      "    Rewrites the configuration file, shuts down, and starts again after the delay.",
       "SET-ACTIVE-EXPIRE <0|1>",
       "    With 0, expired keys are removed only when somebody asks for them.",
       "SLEEP <seconds>",
@@ -460,6 +479,7 @@ constexpr DebugCommand kDebugCommands[] = {
     {"reload", 2, kAnyNumber, &Reload, /*touches_data=*/true},
     {"replicate", 3, kAnyNumber, &Replicate},
     {"replybuffer", 4, 4, &ReplyBuffer},
+    {"restart", 2, 3, &RestartProcess},
     {"segfault", 2, 2, &SegmentationFault},
     {"set-active-expire", 3, 3, &SetActiveExpire},
     {"set-disable-deny-scripts", 3, 3, &SetScriptsUnrestricted},
