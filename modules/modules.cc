@@ -125,6 +125,7 @@ pid_t Modules::Fork() {
     errno = error;
   } else if (child == 0) {
     is_child_ = true;
+    host_.on_child();
     // The server blocks SIGTERM for a thread that the child lacks. An operator may end the child.
     sigset_t term;
     sigemptyset(&term);

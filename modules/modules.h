@@ -77,6 +77,8 @@ struct Host {
   std::function<void()> serve_others;
   // Null: modules cannot bring languages.
   functions::Functions* functions = nullptr;
+  // Runs in each child of Modules::Fork, before any module's code.
+  std::function<void()> on_child = [] {};
 };
 
 struct LoadRequest {

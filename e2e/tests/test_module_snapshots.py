@@ -117,6 +117,22 @@ class ModuleSnapshotsTest(E2eTest):
         os.kill(children(node)[0], signal.SIGTERM)
         self.assertEqual(node.await_idle()["rdb_last_bgsave_status"], "err")
 
+    def test_a_child_has_the_third_oom_score(self):
+        node = self.node()
+        self.addCleanup(node.kill)
+        node.call("CONFIG", "SET", "oom-score-adj-values", "998 999 1000")
+        node.call("CONFIG", "SET", "oom-score-adj", "absolute")
+        node.call("blobs.make", "stuck", 10)
+        node.call("blobs.fault", "hang")
+        node.call("BGSAVE")
+
+        def score(pid):
+            with open(f"/proc/{pid}/oom_score_adj", encoding="ascii") as file:
+                return int(file.read())
+
+        wait_until(lambda: list(map(score, children(node))) == [1000], 10, "the child's score")
+        self.assertEqual(score(node.process.pid), 998)
+
     def test_a_hanging_child_does_not_keep_a_killed_node_from_starting(self):
         node = self.node()
         node.call("blobs.make", "stuck", 10)

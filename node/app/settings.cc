@@ -157,10 +157,16 @@ void Settings::FollowProcess() {
 }
 
 absl::Status Settings::SetOomScore() {
-  const absl::Status status = oom_score_.Apply(store_.config(), engine_.replication.is_replica);
+  using enum OomScore::Role;
+  const absl::Status status =
+      oom_score_.Apply(store_.config(), engine_.replication.is_replica ? kReplica : kPrimary);
   if (status.ok()) return status;
   log_.Warning(StrCat("Unable to write oom_score_adj: ", ToStd(status.message())));
   return absl::UnavailableError("Failed to set current oom_score_adj. Check server logs.");
+}
+
+void Settings::FollowFork() {
+  oom_score_.Apply(store_.config(), OomScore::Role::kChild).IgnoreError();
 }
 
 absl::Status Settings::CheckCpuLists() const {

@@ -31,6 +31,8 @@ class Settings {
   void Tick() { ReloadTls(); }
   // The engine is a replica's now, or a primary's.
   void FollowRole() { SetOomScore().IgnoreError(); }
+  // Call in a forked child. With oom-score-adj, the kernel then kills the child before the node.
+  void FollowFork();
   // `loaded` runs whenever the node has loaded its TLS files again.
   void set_on_tls_loaded(std::function<void()> loaded) { on_tls_loaded_ = std::move(loaded); }
 

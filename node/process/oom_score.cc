@@ -16,7 +16,7 @@ OomScore::~OomScore() {
   if (found_.has_value()) Write(*found_).IgnoreError();
 }
 
-absl::Status OomScore::Apply(const Config& config, bool is_replica) {
+absl::Status OomScore::Apply(const Config& config, Role role) {
   if (config.oom_score_adj == OomScoreAdj::kNo) {
     if (!found_.has_value()) return absl::OkStatus();
     const absl::Status status = Write(*found_);
@@ -29,7 +29,7 @@ absl::Status OomScore::Apply(const Config& config, bool is_replica) {
   } else if (!(std::ifstream(path_) >> found)) {
     return absl::UnavailableError(path_ + " cannot be read");
   }
-  int64_t value = config.oom_score_adj_values[is_replica ? 1 : 0];
+  int64_t value = config.oom_score_adj_values[static_cast<size_t>(role)];
   if (config.oom_score_adj == OomScoreAdj::kRelative) value += found;
   const absl::Status status = Write(std::clamp(value, -kScoreMax, kScoreMax));
   if (status.ok()) found_ = found;

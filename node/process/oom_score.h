@@ -16,15 +16,17 @@ namespace slotmesh::node {
 
 class OomScore {
  public:
+  // The positions in oom-score-adj-values.
+  enum class Role : uint8_t { kPrimary = 0, kReplica = 1, kChild = 2 };
+
   // Where the kernel has it.
   explicit OomScore(std::string path = "/proc/self/oom_score_adj") : path_(std::move(path)) {}
   ~OomScore();
   OomScore(const OomScore&) = delete;
   OomScore& operator=(const OomScore&) = delete;
 
-  // As the settings want it for a primary or a replica. An error is the kernel's reason, and leaves
-  // all as it was.
-  absl::Status Apply(const Config& config, bool is_replica);
+  // Sets the configured score of the role. An error is the kernel's reason, and changes nothing.
+  absl::Status Apply(const Config& config, Role role);
 
  private:
   absl::Status Write(int64_t value) const;

@@ -28,36 +28,38 @@ class OomScoreTest : public testing::Test {
 
 TEST_F(OomScoreTest, IsRelativeToWhatWasFound) {
   OomScore score(path_);
-  ASSERT_TRUE(score.Apply(config_, /*is_replica=*/false).ok());
+  ASSERT_TRUE(score.Apply(config_, OomScore::Role::kPrimary).ok());
   EXPECT_EQ(Read(), "17");
-  ASSERT_TRUE(score.Apply(config_, /*is_replica=*/true).ok());
+  ASSERT_TRUE(score.Apply(config_, OomScore::Role::kReplica).ok());
   EXPECT_EQ(Read(), "27");
+  ASSERT_TRUE(score.Apply(config_, OomScore::Role::kChild).ok());
+  EXPECT_EQ(Read(), "37");
   config_.oom_score_adj = OomScoreAdj::kAbsolute;
-  ASSERT_TRUE(score.Apply(config_, /*is_replica=*/true).ok());
+  ASSERT_TRUE(score.Apply(config_, OomScore::Role::kReplica).ok());
   EXPECT_EQ(Read(), "20");
 }
 
 TEST_F(OomScoreTest, StaysWithinWhatTheKernelKnows) {
   OomScore score(path_);
   config_.oom_score_adj_values = {2000, -2000, 0};
-  ASSERT_TRUE(score.Apply(config_, /*is_replica=*/false).ok());
+  ASSERT_TRUE(score.Apply(config_, OomScore::Role::kPrimary).ok());
   EXPECT_EQ(Read(), "1000");
-  ASSERT_TRUE(score.Apply(config_, /*is_replica=*/true).ok());
+  ASSERT_TRUE(score.Apply(config_, OomScore::Role::kReplica).ok());
   EXPECT_EQ(Read(), "-1000");
 }
 
 TEST_F(OomScoreTest, IsLeftAsItWasFound) {
   {
     OomScore score(path_);
-    ASSERT_TRUE(score.Apply(config_, /*is_replica=*/false).ok());
+    ASSERT_TRUE(score.Apply(config_, OomScore::Role::kPrimary).ok());
     config_.oom_score_adj = OomScoreAdj::kNo;
-    ASSERT_TRUE(score.Apply(config_, /*is_replica=*/false).ok());
+    ASSERT_TRUE(score.Apply(config_, OomScore::Role::kPrimary).ok());
     EXPECT_EQ(Read(), "7");
     Write("8");  // Somebody else's business while this is off.
-    ASSERT_TRUE(score.Apply(config_, /*is_replica=*/true).ok());
+    ASSERT_TRUE(score.Apply(config_, OomScore::Role::kReplica).ok());
     EXPECT_EQ(Read(), "8");
     config_.oom_score_adj = OomScoreAdj::kRelative;
-    ASSERT_TRUE(score.Apply(config_, /*is_replica=*/false).ok());
+    ASSERT_TRUE(score.Apply(config_, OomScore::Role::kPrimary).ok());
     EXPECT_EQ(Read(), "18");
   }
   EXPECT_EQ(Read(), "8");
@@ -65,10 +67,10 @@ TEST_F(OomScoreTest, IsLeftAsItWasFound) {
 
 TEST_F(OomScoreTest, GivesTheKernelsReason) {
   OomScore score("/nonexistent/score");
-  EXPECT_FALSE(score.Apply(config_, /*is_replica=*/false).ok());
+  EXPECT_FALSE(score.Apply(config_, OomScore::Role::kPrimary).ok());
   // Takes no bytes: a full disk's answer stands for the kernel's.
   OomScore full("/dev/full");
-  EXPECT_FALSE(full.Apply(config_, /*is_replica=*/false).ok());
+  EXPECT_FALSE(full.Apply(config_, OomScore::Role::kPrimary).ok());
 }
 
 }  // namespace

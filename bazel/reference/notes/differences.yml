@@ -87,9 +87,6 @@ directives:
     - >-
       It takes the letters of both Redis and Valkey. `h` with `S`, `T`, `I` or `V` names the
       affected hash fields.
-  oom-score-adj-values:
-    - >-
-      The third value has no effect.
   replica-full-sync-buffer-limit:
     - >-
       It bounds the spill file of a full sync. In Redis, it bounds a buffer on the replica.
