@@ -3,6 +3,7 @@
 import glob
 import os
 import socket
+import statistics
 import unittest
 
 from harness.suite import slotmesh_only
@@ -44,6 +45,24 @@ class ProcessTest(FilesTest):
         self.assertEqual(listener.recv(100), b"STATUS=Waiting for the primary's data")
         node.stop()
         self.assertEqual(listener.recv(100), b"STOPPING=1")
+
+    def test_a_node_is_initialized_only_once_it_listens(self):
+        node = self.node("initialized")
+        node.start()
+        node.stop()
+        with socket.create_server(("127.0.0.1", node.port)):
+            self.assertFalse(node.try_start())
+        self.assertEqual(read(f"{node.folder}/log").count("Server initialized"), 1)
+
+    def test_used_memory_does_not_count_the_text_of_info(self):
+        node = self.node("info")
+        node.start()
+
+        def excess():
+            alone = int(node.info("memory")["used_memory"])
+            return int(node.info("all")["used_memory"]) - alone
+
+        self.assertLess(statistics.median(excess() for _ in range(21)), 1024)
 
     def test_a_replica_may_be_killed_sooner_than_a_primary(self):
         node = self.node("oom")

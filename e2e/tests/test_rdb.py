@@ -192,7 +192,31 @@ class RdbTest(FilesTest):
         with open(path, "rb") as file:
             self.assertEqual(file.read(), damaged)
         with open(f"{node.folder}/log", encoding="utf-8", errors="replace") as log:
-            self.assertRegex(log.read(), r"Fatal error loading the DB: dump.rdb: .*at byte \d+ of")
+            last = log.readlines()[-1]
+        self.assertRegex(last, r"Fatal error loading the DB: dump.rdb: .*at byte \d+ of")
+
+    def test_a_save_or_rewrite_that_begins_later_is_called_scheduled(self):
+        node = self.node("scheduled", {"rdb-key-save-delay": 1_000_000})
+        node.start()
+        # The keys exceed the rewrite's buffers, so its snapshot stays open.
+        node.call("EVAL", "for i = 1, 400 do redis.call('SETRANGE', i, 50000, 'x') end", 0)
+        with node.connect() as client:
+            for request in ("MULTI", "BGSAVE", "BGSAVE CANCEL", "BGREWRITEAOF"):
+                client.call(*request.split())
+            self.assertEqual(
+                client.call("EXEC"),
+                [
+                    "Background saving scheduled",
+                    "Scheduled background saving cancelled",
+                    "Background append only file rewriting scheduled",
+                ],
+            )
+        wait_until(lambda: int(node.info("memory")["mem_snapshot_buffers"]), 10, "a snapshot")
+        self.assertEqual(node.call("BGSAVE", "SCHEDULE"), "Background saving scheduled")
+        node.call("CONFIG", "SET", "rdb-key-save-delay", 0)
+        node.await_field("persistence", "rdb_changes_since_last_save", "0")
+        node.await_idle()
+        self.assertEqual(node.call("BGSAVE", "SCHEDULE"), "Background saving started")
 
     def test_where_the_file_cannot_be_written_writes_stop(self):
         node = self.node("misconf", {"save": "3600 1"})

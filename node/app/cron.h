@@ -46,6 +46,7 @@ class Cron {
   void set_paused(bool paused) { paused_ = paused; }
   // DEBUG SET-ACTIVE-EXPIRE.
   void set_active_expiry(bool on) { active_expiry_ = on; }
+  bool active_expiry() const { return active_expiry_; }
   // Ticks a second. With dynamic-hz enough for a look at each client once a second.
   int64_t hz() const;
 

@@ -105,7 +105,6 @@ void LogStart(Log& log, const Config& config) {
   } else {
     log.Notice(StrCat("Running mode=", std::string(mode), ", port=", config.first_port(), "."));
   }
-  log.Notice("Server initialized");
 }
 
 // The exit code, where no node is asked for.

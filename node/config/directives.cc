@@ -8,6 +8,7 @@
 #include "node/config/enum_names.h"
 #include "node/config/seed_address.h"
 #include "node/config/special_fields.h"
+#include "node/resp/output_buffer.h"
 #include "slots/base/plain_text.h"
 #include "slots/base/strings.h"
 
@@ -65,10 +66,10 @@ constexpr Directive kTable[] = {
     Bool("io-threads-do-reads", "", kImmutable, kNever, &Config::io_threads_do_reads),
     Int("events-per-io-thread", "", kHidden, kLive, &Config::events_per_io_thread, 0, kIntMax),
     AlwaysActive("io-threads-always-active"),
-    // 0: replies have copies of the values.
+    // Replies pin the strings of at least this size, with any number of threads.
     Always<0, 0, kIntMax>("min-io-threads-avoid-copy-reply"),
-    Always<0, 0, kIntMax>("min-string-size-avoid-copy-reply"),
-    Always<0, 0, kIntMax>("min-string-size-avoid-copy-reply-threaded"),
+    Always<OutputBuffer::kAttachMin, 0, kIntMax>("min-string-size-avoid-copy-reply"),
+    Always<OutputBuffer::kAttachMin, 0, kIntMax>("min-string-size-avoid-copy-reply-threaded"),
     Int("prefetch-batch-max-size", "", 0, kLive, &Config::prefetch_batch_max_size, 0, 128),
     Int("lookahead", "", 0, kNever, &Config::lookahead, 1, kIntMax),
     Bool("mptcp", "", kImmutable, kLive, &Config::mptcp),

@@ -178,7 +178,7 @@ TEST(DirectivesTest, SettingsOfWhatIsNotHereAreCheckedAndChangeNothing) {
   for (const std::string name :
        {"min-io-threads-avoid-copy-reply", "min-string-size-avoid-copy-reply",
         "min-string-size-avoid-copy-reply-threaded"}) {
-    EXPECT_EQ(Try(name, "16384"), "ok: 0") << name;
+    EXPECT_EQ(Try(name, "7"), name.starts_with("min-string") ? "ok: 16384" : "ok: 0") << name;
     EXPECT_EQ(Try(name, "-1"), "error: argument must be between 0 and 2147483647 inclusive");
     EXPECT_EQ(Try(name, "x"), "error: argument couldn't be parsed into an integer");
   }

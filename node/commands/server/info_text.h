@@ -57,6 +57,7 @@ class InfoText {
 
   // Returns a copy.
   std::string text() const { return text_.ToString(); }
+  size_t memory_bytes() const { return text_.memory_bytes(); }
 
  private:
   void Line(std::string_view name, std::string_view value);

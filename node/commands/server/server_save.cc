@@ -95,13 +95,13 @@ void Save(CommandContext& ctx, Args) {
 void BgSave(CommandContext& ctx, Args args) {
   Persistence& persistence = ctx.family<ServerFamily>().persistence;
   if (args.size() == 2 && EqualsIgnoreCase(args[1], "cancel")) {
+    const bool scheduled = persistence.Status().scheduled;
     if (!persistence.CancelBackgroundSave()) return ctx.reply().Error(kNotSaving);
-    return ctx.reply().Simple("Background saving cancelled");
+    return ctx.reply().Simple(scheduled ? "Scheduled background saving cancelled"
+                                        : "Background saving cancelled");
   }
-  // SCHEDULE puts off what a rewrite of the AOF would forbid; nothing forbids it here.
-  const bool known =
-      args.size() == 1 || (args.size() == 2 && EqualsIgnoreCase(args[1], "schedule"));
-  if (!known) return ctx.reply().Error(errors::kSyntax);
+  const bool schedule = args.size() == 2 && EqualsIgnoreCase(args[1], "schedule");
+  if (args.size() > 1 && !schedule) return ctx.reply().Error(errors::kSyntax);
   // A save begins only between units. It must begin before the client's next request, which may be
   // a flush. In a transaction it begins later, as in Redis.
   Journal& journal = ctx.engine().journal;
@@ -111,7 +111,10 @@ void BgSave(CommandContext& ctx, Args args) {
   if (alone) journal.BeginUnit();
   switch (started) {
     case Persistence::Started::kYes:
-      return ctx.reply().Simple("Background saving started");
+      // A plain BGSAVE waits for its turn too, but its callers know only one successful reply.
+      return ctx.reply().Simple((schedule || !alone) && persistence.Status().scheduled
+                                    ? "Background saving scheduled"
+                                    : "Background saving started");
     case Persistence::Started::kAlreadySaving:
       return ctx.reply().Error(kSavingAlready);
     case Persistence::Started::kFailed:
@@ -121,7 +124,7 @@ void BgSave(CommandContext& ctx, Args args) {
 
 void BgRewriteAof(CommandContext& ctx, Args) {
   Persistence& persistence = ctx.family<ServerFamily>().persistence;
-  const bool waits = persistence.Status().saving;
+  const bool waits = persistence.Status().saving || ctx.engine().journal.depth() > 1;
   if (!persistence.RewriteAof()) return ctx.reply().Error(kRewritingAlready);
   ctx.reply().Simple(waits ? "Background append only file rewriting scheduled"
                            : "Background append only file rewriting started");
