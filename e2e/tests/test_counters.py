@@ -1,11 +1,13 @@
 """Fields of INFO and metrics that stay 0 on a quiet node change when their cause happens."""
 
 import os
+import signal
 import unittest
 
 from harness import metrics
 from harness.modules import module
 from harness.node import Node
+from harness.process import children_of
 from harness.single_port import SinglePortTest
 from harness.suite import ClusterTest, E2eTest, slotmesh_only
 from harness.waits import node_timeout, wait_until
@@ -90,7 +92,10 @@ class ServerCountersTest(E2eTest):
         node.call("HSET", "huge", "field", os.urandom(40 * MB))
         node.call("BGSAVE")
         node.await_field("stats", "total_forks", "1")
+        (child,) = children_of(node.process.pid)
+        os.kill(child, signal.SIGSTOP)
         wait_until(lambda: number(node, "current_cow_size_age") > 0, SECONDS, "the age grows")
+        os.kill(child, signal.SIGCONT)
         node.call("CONFIG", "SET", "rdb-key-save-delay", 0)
         node.await_idle()
         self.assertEqual(number(node, "current_cow_size_age"), 0)

@@ -28,8 +28,6 @@ struct Header {
 // The size of the last header. An exit code would not do, because a module may call exit(0).
 constexpr uint64_t kEndMark = UINT64_MAX;
 constexpr std::chrono::seconds kCowInterval(1);
-// The reading thread cannot use the engine's clock.
-using CowClock = std::chrono::steady_clock;
 
 // Calls read or write until all bytes are transferred. False at an error or the end of the pipe.
 template <typename Byte>
@@ -121,7 +119,7 @@ ChildEncoder::ChildEncoder(pid_t child, int pipe, std::function<void()> on_ready
     : child_(child),
       pipe_(pipe),
       on_ready_(std::move(on_ready)),
-      measured_at_(CowClock::now()),
+      measured_at_(std::chrono::steady_clock::now()),
       queued_(buffers),
       thread_([this] { Run(); }) {}
 
@@ -156,21 +154,23 @@ std::optional<EncodedPiece> ChildEncoder::Take() {
 
 // The kernel walks all page tables for this, so a large child is measured less often.
 void ChildEncoder::MeasureCow() {
+  using Clock = std::chrono::steady_clock;
   constexpr int kPausePerMeasure = 100;
-  const CowClock::time_point begin = CowClock::now();
+  const Clock::time_point begin = Clock::now();
   if (begin < next_measure_) return;
   cow_bytes_ = std::max(cow_bytes(), PrivateDirtyBytes(child_));
   measured_at_ = begin;
-  next_measure_ = begin + std::max<CowClock::duration>(
-                              kCowInterval, kPausePerMeasure * (CowClock::now() - begin));
+  next_measure_ =
+      begin + std::max<Clock::duration>(kCowInterval, kPausePerMeasure * (Clock::now() - begin));
 }
 
 std::chrono::seconds ChildEncoder::cow_age() const {
-  return std::chrono::duration_cast<std::chrono::seconds>(CowClock::now() - measured_at_.load());
+  return std::chrono::duration_cast<std::chrono::seconds>(std::chrono::steady_clock::now() -
+                                                          measured_at_.load());
 }
 
 bool ChildEncoder::ReadPieces() {
-  next_measure_ = CowClock::now() + kCowInterval;
+  next_measure_ = std::chrono::steady_clock::now() + kCowInterval;
   Header header;
   while (Transfer(read, pipe_, reinterpret_cast<char*>(&header), sizeof(header))) {
     cow_bytes_ = std::max(cow_bytes(), header.cow_bytes);
