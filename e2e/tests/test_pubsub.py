@@ -8,6 +8,8 @@ from harness.suite import ClusterTest, slotmesh_only
 from harness.waits import wait_until
 
 QUIET_SECONDS = 0.3
+# A node that confirms a subscription later than this may have given up on the publisher.
+CONFIRMATION_SECONDS = 0.04
 
 
 def as_text(value):
@@ -48,6 +50,33 @@ class PubSubTest(ClusterTest):
                 return False
 
         wait_until(arrives, 10, f"{wanted} to arrive")
+
+    def test_a_confirmed_subscription_gets_the_very_next_message(self):
+        first, second, _ = self.cluster.nodes
+        channel = self.subscriber(first, "SUBSCRIBE", "next")
+        with second.connect() as publisher:
+            for number in range(40):
+                name = f"next:{number}"
+                began = time.monotonic()
+                channel.send("SUBSCRIBE", name)
+                read_until(channel, ["subscribe", name, number + 2])
+                if time.monotonic() - began < CONFIRMATION_SECONDS:
+                    publisher.call("PUBLISH", name, "x")
+                    read_until(channel, ["message", name, "x"])
+
+    def test_a_stalled_publisher_does_not_prevent_subscriptions(self):
+        first, second, _ = self.cluster.nodes
+        channel = self.subscriber(first, "SUBSCRIBE", "early")
+        self.publish_until_read(
+            lambda: second.call("PUBLISH", "early", "x"), channel, ["message", "early", "x"]
+        )
+        self.addCleanup(self.cluster.wait_healthy)
+        self.addCleanup(second.process.resume)
+        second.process.pause()
+        self.subscriber(first, "SUBSCRIBE", "late")
+        with first.connect() as client:
+            replies = client.pipeline([("MULTI",), ("SUBSCRIBE", "queued"), ("EXEC",)])
+        self.assertEqual(as_text(replies[-1]), [["subscribe", "queued", 1]])
 
     def test_a_message_reaches_channels_and_patterns_on_every_node(self):
         first, second, third = self.cluster.nodes

@@ -96,6 +96,7 @@ bool PubSubForwarder::PublishEvent(std::string_view namespace_name, std::string_
 }
 
 uint64_t PubSubForwarder::AnnounceInterest() {
+  if (spread_wanted_ && ++burst_.subscriptions >= kBurstSubscriptions) burst_.active = true;
   Spread(now_ms_);
   if (announced_.version != version_ ||
       announced_.any_shard != pubsub_.has_single_port_shard_subscribers()) {
@@ -106,11 +107,24 @@ uint64_t PubSubForwarder::AnnounceInterest() {
 
 void PubSubForwarder::Announce() {
   const bool any_shard = pubsub_.has_single_port_shard_subscribers();
-  announced_ = {
-      .version = version_,
-      .any_shard = any_shard,
-      .ticket = all_nodes_.Call(Topic::kInterest, {StrCat(version_), any_shard ? "1" : "0"}),
-      .at_ms = now_ms_};
+  const std::string version = StrCat(version_);
+  const std::string_view request[] = {version, any_shard ? "1" : "0"};
+  AllNodes::Ticket ticket = 0;
+  if (any_shard || announced_.any_shard) {
+    ticket = all_nodes_.Call(Topic::kInterest, request);
+  } else {
+    // A node that has never been sent this node's interest does not filter.
+    for (const auto& [node, told] : told_) {
+      if (all_nodes_.CanCall(node)) all_nodes_.CallOne(node, Topic::kInterest, request, &ticket);
+    }
+  }
+  announced_ = {.version = version_, .any_shard = any_shard, .ticket = ticket, .at_ms = now_ms_};
+}
+
+void PubSubForwarder::EndBurstPeriod() {
+  const bool was_active = burst_.active;
+  burst_ = {.active = burst_.subscriptions >= kBurstSubscriptions, .period_begin_ms = now_ms_};
+  if (was_active && !burst_.active) Spread(now_ms_);
 }
 
 // The question is the version of the asker's interest, and "1" if the asker may have subscribers of
@@ -148,7 +162,7 @@ void PubSubForwarder::OnInterest(ChannelKind kind, std::string_view name, bool p
 void PubSubForwarder::Spread(int64_t now_ms) {
   now_ms_ = now_ms;
   spread_wanted_ = false;
-  const bool everything = own_.everything();
+  const bool everything = WantsEverything();
   const bool same = everything && everything_;
   const bool whole =
       everything != everything_ || patterns_changed_ || changed_.size() > kChangesMax;
@@ -180,7 +194,7 @@ void PubSubForwarder::Spread(int64_t now_ms) {
 std::string PubSubForwarder::WholeFrame() const {
   // It may be newer than the version says: the change to come will then alter nothing there.
   InterestFrame frame{
-      .version = version_, .everything = own_.everything(), .hashes = {}, .patterns = {}};
+      .version = version_, .everything = WantsEverything(), .hashes = {}, .patterns = {}};
   if (!frame.everything) {
     for (const auto& [hash, count] : own_.counts()) frame.hashes.push_back(hash);
     frame.patterns.assign(own_.patterns().begin(), own_.patterns().end());
@@ -264,6 +278,7 @@ void PubSubForwarder::Tick(int64_t now_ms) {
     if (told.again && now_ms - told.whole_at_ms >= kTellAgainMillis) TellWhole(node, told);
   }
   if (announced_.any_shard && now_ms - announced_.at_ms >= kAnnounceAgainMillis) Announce();
+  if (now_ms - burst_.period_begin_ms >= kBurstPeriodMillis) EndBurstPeriod();
 }
 
 }  // namespace slotmesh::node

@@ -4,13 +4,15 @@
 // node that does not know, or goes by an old version, is answered with all of the interest; from
 // then on that node hears of each change. Whoever has not been told sends everything. So quiet
 // nodes exchange nothing, and lost frames or restarted processes only cost messages that nobody
-// wanted, until the next answer. A subscription takes effect on another node that filters once the
-// change has reached it, about a round trip after the client's reply.
+// wanted, until the next answer.
 //
-// Clients of the single port expect more, and get it through AllNodes. Their SUBSCRIBE waits until
-// every node has the change, and their PUBLISH learns how many subscribers each node had. They may
-// subscribe to a shard channel on any node. Such a node says so to all others, which then send it
-// shard messages as if it were in the channel's shard.
+// A subscriber must get every message that is published after its confirmation. So SUBSCRIBE waits
+// until the nodes that filter have the change. During a burst of subscriptions, the node asks for
+// all messages instead, and SUBSCRIBE need not wait.
+//
+// Clients of the single port expect more, and get it through AllNodes. Their PUBLISH learns how
+// many subscribers each node had. They may subscribe to a shard channel on any node. Such a node
+// says so to all others, which then send it shard messages as if it were in the channel's shard.
 //
 // Messages may be lost (a slow or broken connection); they are counted, not kept. Engine thread
 // only; what it sends goes to a transport whose queues are bounded. Borrows its parts.
@@ -57,6 +59,11 @@ class PubSubForwarder : public RemotePublisher {
 
   // A node with shard subscribers on its single port repeats that so often, for new processes.
   static constexpr int64_t kAnnounceAgainMillis = 1000;
+
+  // A burst begins when so many commands subscribe to new names within one period. It ends after a
+  // period with fewer.
+  static constexpr int kBurstSubscriptions = 64;
+  static constexpr int64_t kBurstPeriodMillis = 1000;
 
   // Serves the topics kPublish and kInterest, so `all_nodes` must get no frame after this is gone.
   PubSubForwarder(PubSub& pubsub, PubSubNetwork& network, AllNodes& all_nodes);
@@ -114,6 +121,14 @@ class PubSubForwarder : public RemotePublisher {
     int64_t at_ms = 0;
   };
 
+  struct Burst {
+    bool active = false;
+    int64_t subscriptions = 0;  // Since `period_begin_ms`.
+    int64_t period_begin_ms = 0;
+  };
+
+  bool WantsEverything() const { return burst_.active || own_.everything(); }
+  void EndBurstPeriod();
   // Calls `send` with the known version of the node's interest, unless nobody there listens.
   void Offer(const slots::NodeId& node, ChannelKind kind, std::string_view channel,
              absl::FunctionRef<bool(uint64_t known_version)> send);
@@ -135,6 +150,7 @@ class PubSubForwarder : public RemotePublisher {
   Confirmations confirmations_;
   int64_t now_ms_ = 0;  // From the latest call that gave the time.
   Announced announced_;
+  Burst burst_;
   std::set<slots::NodeId> any_shard_;  // Nodes that may have subscribers of any shard channel.
   std::map<slots::NodeId, Heard> heard_;
   std::map<slots::NodeId, Told> told_;

@@ -298,6 +298,45 @@ TEST(Forwarder, AnAnnouncementMakesUpForALostChange) {
   EXPECT_EQ(world[1].TakeMessages(), 1U);
 }
 
+TEST(Forwarder, ASubscriptionWaitsOnlyForNodesThatFilter) {
+  World world(3);
+  world[1].Subscribe(kChannel, "first");
+  EXPECT_EQ(world[1].forwarder_.AnnounceInterest(), 0U);
+  EXPECT_TRUE(world.frames.empty());
+  world[2].Publish("other", "x");
+  world.Settle();
+  world[1].Subscribe(kChannel, "second");
+  EXPECT_NE(world[1].forwarder_.AnnounceInterest(), 0U);
+  for (const Wire::Frame& frame : world.frames) EXPECT_EQ(frame.to, IdOf(2));
+}
+
+TEST(Forwarder, ABurstOfSubscriptionsSuspendsTheFilterInsteadOfWaiting) {
+  World world(2);
+  world[2].Publish("other", "x");
+  world.Settle();
+  int waits = 0;
+  for (int i = 0; i < 1000; ++i) {
+    const std::string channel = std::to_string(i);
+    world[1].Subscribe(kChannel, channel);
+    if (world[1].forwarder_.AnnounceInterest() != 0) {
+      ++waits;
+      world.Settle();
+    }
+    world[2].Publish(channel, "x");
+  }
+  world.Settle();
+  EXPECT_EQ(world[1].TakeMessages(), 1000U);
+  EXPECT_EQ(waits, PubSubForwarder::kBurstSubscriptions);
+
+  world.Tick(PubSubForwarder::kBurstPeriodMillis);
+  world.Tick(PubSubForwarder::kBurstPeriodMillis);
+  world[2].Publish("other", "x");
+  EXPECT_TRUE(world.frames.empty());
+  world[2].Publish("999", "x");
+  world.Settle();
+  EXPECT_EQ(world[1].TakeMessages(), 1U);
+}
+
 TEST(Forwarder, ShardMessagesLeaveTheirShardOnlyForSubscribersOfTheSinglePort) {
   World world(3);
   const auto publish = [&] {

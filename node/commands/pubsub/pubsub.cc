@@ -5,12 +5,38 @@
 #include "absl/strings/ascii.h"
 #include "node/commands/common/help.h"
 #include "node/commands/pubsub/pubsub_handlers.h"
+#include "node/engine/reply_from_all.h"
 #include "node/resp/errors.h"
 #include "node/resp/glob.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {
+
+// How long a stalled node can delay a subscriber of the ordinary port.
+constexpr int64_t kConfirmationWaitMillis = 50;
+
+// A subscription is in force at once. Its reply, which begins at position `begin` of the output,
+// waits until no other node withholds messages.
+void HoldConfirmation(CommandContext& ctx, uint64_t begin, bool has_new_name) {
+  RemotePublisher* const remote = ctx.engine().messages.pubsub.remote();
+  if (remote == nullptr) return;
+  AllNodes::Ticket announcement = remote->AnnounceInterest();
+  if (ctx.client().single_port) {
+    // These answers follow those to the announcement. They also prove that every node reaches this
+    // one, which may have just restarted.
+    if (has_new_name) announcement = CallIfAwaitable(ctx, Topic::kDelivered, {});
+    return HoldReplyUntilAnswered(ctx, begin, announcement);
+  }
+  if (announcement == 0 || !MayAwaitNodes(ctx)) return;
+  BlockedClients& blocked = ctx.engine().blocked;
+  const BlockedClients::Ticket wait =
+      blocked.Block(ctx.client(), ctx.now_ms() + kConfirmationWaitMillis, [](Client&) {});
+  ctx.client().withheld_from = begin;
+  ctx.engine().all_nodes->Await(announcement, [&blocked, wait](const AllNodes::Answers&) {
+    blocked.Complete(wait, [](Client&) {});
+  });
+}
 
 void SubscribeTo(CommandContext& ctx, Args names, ChannelKind kind) {
   // A module's own call gets its reply and no messages after it. EXEC subscribes to all but shard
@@ -21,11 +47,14 @@ void SubscribeTo(CommandContext& ctx, Args names, ChannelKind kind) {
                                     " isn't allowed for a DENY BLOCKING client"));
   }
   PubSub& pubsub = ctx.engine().messages.pubsub;
+  const uint64_t begin = ctx.client().output.end_position();
+  const size_t names_before = pubsub.names(kind);
   for (const std::string_view name : names) {
     pubsub.Subscribe(ctx.client(), kind, name);
     WriteSubscription(ctx.reply(), SubscribeVerb(kind), &name,
                       SubscriptionCount(ctx.client(), kind));
   }
+  HoldConfirmation(ctx, begin, /*has_new_name=*/pubsub.names(kind) > names_before);
 }
 
 // Without names: from all.

@@ -66,14 +66,6 @@ Answer AnswerSubscribers(const PubSub& pubsub, Args request) {
   return counts;
 }
 
-// The subscription is in force at once. It is confirmed when no node withholds messages any more.
-void SubscribeAndAnnounce(CommandContext& ctx, Args args, Handler subscribe) {
-  const uint64_t begin = ctx.client().output.end_position();
-  subscribe(ctx, args);
-  RemotePublisher* remote = ctx.engine().messages.pubsub.remote();
-  HoldReplyUntilAnswered(ctx, begin, remote == nullptr ? 0 : remote->AnnounceInterest());
-}
-
 void PublishAndCount(CommandContext& ctx, Args args, ChannelKind kind) {
   Client& client = ctx.client();
   Messages& messages = ctx.engine().messages;
@@ -161,16 +153,6 @@ void ServePubSubToNodes(Engine& engine) {
   pubsub.set_resolve([&engine](Client& client) {
     if (engine.single_port != nullptr) engine.single_port->Resolve(client);
   });
-}
-
-void SubscribeOnAllNodes(CommandContext& ctx, Args args) {
-  SubscribeAndAnnounce(ctx, args, &Subscribe);
-}
-void PSubscribeOnAllNodes(CommandContext& ctx, Args args) {
-  SubscribeAndAnnounce(ctx, args, &PSubscribe);
-}
-void SSubscribeOnAllNodes(CommandContext& ctx, Args args) {
-  SubscribeAndAnnounce(ctx, args, &SSubscribe);
 }
 
 void PublishOnAllNodes(CommandContext& ctx, Args args) {

@@ -22,9 +22,6 @@ void PubSubShardChannels(CommandContext& ctx, Args args);
 void PubSubShardNumSub(CommandContext& ctx, Args args);
 void PubSubHelp(CommandContext& ctx, Args args);
 // pubsub_all_nodes.cc
-void SubscribeOnAllNodes(CommandContext& ctx, Args args);
-void PSubscribeOnAllNodes(CommandContext& ctx, Args args);
-void SSubscribeOnAllNodes(CommandContext& ctx, Args args);
 void PublishOnAllNodes(CommandContext& ctx, Args args);
 void SPublishOnAllNodes(CommandContext& ctx, Args args);
 void PubSubChannelsOnAllNodes(CommandContext& ctx, Args args);
