@@ -432,6 +432,33 @@ class ReplicationTest(FilesTest):
         replica.start()
         self.assertEqual(replica.call("GET", "old"), b"1")
 
+    def test_a_replica_keeps_its_replicas_until_its_history_changes(self):
+        primary, middle = self.pair("slotmesh", "slotmesh")
+        last, other = (self.node(name, {"repl-diskless-sync-delay": 0}) for name in "ab")
+        last.start()
+        other.start()
+        self.follow(middle, primary)
+        self.follow(last, middle)
+        middle.call("REPLICAOF", "127.0.0.1", 1)
+        primary.call("SET", "a", 1)
+        self.follow(middle, primary)
+        self.await_same(primary, last)
+        self.assertEqual(self.syncs(middle), (1, 0))
+        other.call("SET", "b", 1)
+        self.follow(middle, other)
+        self.await_same(other, last)
+        self.assertEqual(self.syncs(middle), (2, 0))
+
+    def test_a_replicas_own_keys_stay_without_active_expiry(self):
+        primary, replica = self.pair("slotmesh", "slotmesh", replica_read_only="no")
+        self.follow(replica, primary)
+        replica.call("DEBUG", "SET-ACTIVE-EXPIRE", 0)
+        replica.call("SET", "own", 1, "PX", 10)
+        time.sleep(SOON_EXPIRED_SECONDS)
+        self.assertEqual(replica.call("DBSIZE"), 1)
+        replica.call("DEBUG", "SET-ACTIVE-EXPIRE", 1)
+        wait_until(lambda: replica.call("DBSIZE") == 0, SYNC_SECONDS, "the key is removed")
+
     def test_a_slow_replica_is_let_go(self):
         primary = self.node("primary", {"client-output-buffer-limit": "replica 1mb 0 0",
                                         "repl-backlog-size": "16kb"})

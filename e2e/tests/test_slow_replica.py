@@ -1,4 +1,4 @@
-"""A primary keeps a replica that needs longer than repl-timeout to load its copy."""
+"""During a full sync, repl-timeout disconnects only the replicas that have stalled."""
 
 import os
 import signal
@@ -36,3 +36,30 @@ class SlowReplicaTest(FilesTest):
         self.addCleanup(replica.kill)
         wait_until(lambda: "timedout replica" in primary.process.log(), TIMEOUT_SECONDS + 5,
                    "a silent replica is disconnected")
+
+    def test_a_stalled_replica_does_not_time_out_another_of_its_full_sync(self):
+        # The timeout ends before the snapshot counts as slow, as the default does from 6 GB on.
+        options = {
+            "repl-timeout": 4,
+            "repl-diskless-sync-delay": 1000,
+            "repl-diskless-sync-max-replicas": 2,
+            "rdbcompression": "no",
+        }
+        primary, replica = self.node("shared", options), self.node("healthy", options)
+        primary.start()
+        replica.start()
+        primary.call("DEBUG", "POPULATE", 1000, "key", 100_000)
+        with primary.connect() as stalled:
+            stalled.call("REPLCONF", "capa", "eof")
+            stalled.call("REPLCONF", "version", primary.info("server")["valkey_version"])
+            stalled.send("PSYNC", "?", "-1")
+            replica.call("REPLICAOF", primary.host, primary.port)
+
+            def sync_has_ended():
+                stalled.send("REPLCONF", "ACK", 0)  # It stays connected, but reads nothing.
+                retried = int(primary.info("stats")["sync_full"]) > 2
+                return retried or replica.info("replication")["master_link_status"] == "up"
+
+            wait_until(sync_has_ended, 60, "the full sync has ended")
+        self.assertEqual(primary.info("stats")["sync_full"], "2")
+        self.assertEqual(replica.call("DBSIZE"), 1000)

@@ -9,6 +9,7 @@
 
 #include "node/engine/single_port.h"
 #include "slots/base/strings.h"
+#include "slots/base/time_units.h"
 
 namespace slotmesh::node {
 
@@ -106,9 +107,16 @@ void FullSync::Tick(bool awaited) {
 
 bool FullSync::MustSpill() const {
   if (pipe_->hurried()) return true;
-  if (env_.save.engine.now_ms < slow_from_ms_) return false;
-  return awaited_ ||
-         (replicas_.size() > 1 && std::ranges::any_of(replicas_, &Replica::awaits_pieces));
+  const Engine& engine = env_.save.engine;
+  const bool slow = engine.now_ms >= slow_from_ms_;
+  if (slow && awaited_) return true;
+  // A stalled replica must not starve the others until their links time out too.
+  const int64_t starved_before_ms =
+      engine.now_ms - engine.config.repl_timeout * kMillisPerSecond / 4;
+  const auto is_held_up = [&](const Replica* replica) {
+    return replica->awaits_pieces() && (slow || replica->last_ack_ms() < starved_before_ms);
+  };
+  return replicas_.size() > 1 && std::ranges::any_of(replicas_, is_held_up);
 }
 
 void FullSync::TakePieces() {

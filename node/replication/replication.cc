@@ -143,8 +143,8 @@ bool Replication::Follow(const std::string& host, uint16_t port) {
   const bool tentative =
       !env_.engine.role->in_cluster() && failover_.state() == Failover::State::kInProgress;
   if (was_primary && !tentative) EndPrimaryWaits();
-  // They are to hear of the new history.
-  replicas_.Disconnect();
+  // A replica keeps its own replicas until its history changes, in GoOn or LeaveHistory.
+  if (was_primary) replicas_.Disconnect();
   return true;
 }
 
