@@ -22,6 +22,9 @@ tool:
     - >-
       The command raises a reached `maxclients` by half, and at least by 16. It needs the cluster's
       secret if the client port does not answer.
+    - >-
+      `CLIENT PAUSE ALL` for more than 15 s ends the running command of a user who is no
+      administrator.
   machine up:
     - >-
       By default, each node gets at least 1 GB, and cgroup limits count. Nodes are not pinned to
@@ -68,6 +71,10 @@ tool:
     - >-
       The command reads the label `topology.kubernetes.io/zone`, and needs `get` on nodes. The
       downward API has that label by default only since Kubernetes 1.35.
+  config set:
+    - >-
+      The cluster accepts a `maxclients` that locks everybody out. `--bus` with the secret is the
+      way back.
 
 commands:
   SERVERLOG:

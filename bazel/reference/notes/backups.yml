@@ -50,6 +50,9 @@ tool:
     - >-
       The scratch node must be of the tool's release or a later one. Two RDB files must not have
       keys of the same slot.
+  backup list:
+    - >-
+      Only this command lists full backups. The console shows the continuous one.
 
 directives:
   proto-max-bulk-len:

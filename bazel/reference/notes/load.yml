@@ -23,6 +23,9 @@ tool:
     - >-
       A member without a majority records the others as failed. It withdraws these events if it was
       only cut off.
+    - >-
+      `DEBUG` leaves no event. The first joins of `create` name no user. Above 16 members, an event
+      stays at its member while there is no leader.
   rebalance:
     - >-
       A plan by memory or CPU aims at half of `--threshold`. It moves up to 15% more bytes to keep
@@ -32,6 +35,9 @@ tool:
       `--threshold`. Each counts as at least 1 MiB. Hash slots stay even if every shard is then
       within 8 MiB or the threshold of its share. Their size is estimated from 2048 keys of each
       primary.
+  clients:
+    - >-
+      The list includes the tool's own connections.
 
 directives:
   cluster-auto-rebalance:

@@ -61,6 +61,9 @@ tool:
       **Files.** The import checks the whole file before it writes, and omits expired keys. It
       refuses module data other than JSON and sketches. For such data, or for `--mirror`, `--verify`
       and `--rate-limit`, start a server on the file and import from that server.
+    - >-
+      Between clocks that disagree, a key keeps its remaining time, so its deadline may shift by the
+      copy's delay.
   export:
     - >-
       The notes on [`import`](#import) apply too. An export does not create search indexes, but

@@ -16,6 +16,9 @@ commands:
     - >-
       Shards answer at slightly different moments. A document that stops matching during the query
       is left out, which can shorten a page. Client tracking does not cover queries.
+    - >-
+      Its time in `SLOWLOG` and the statistics lasts until the reply, and includes waits for other
+      shards. Its memory is not checked against `maxmemory`.
   FT.AGGREGATE:
     - >-
       `FIRST_VALUE` without `BY` takes the lowest key. A missing value in an expression is null.
@@ -26,3 +29,7 @@ commands:
     - >-
       `DD` needs write permission for all prefixes, and begins only if all shards answer. If a shard
       fails later, the index stays, and you can repeat the command.
+  FLUSHDB:
+    - >-
+      In a transaction or script on the single port, it replies before the database's search indexes
+      are dropped.

@@ -55,7 +55,6 @@ directives:
   tls-session-caching:
     - >-
       A session resumes only at the same node, until that node restarts or reloads its certificates.
-      `no` leaves resumption by tickets on.
   tls-ca-cert-file:
     - >-
       `INFO tls` shows the CA that expires first. It does not cover `tls-ca-cert-dir`.

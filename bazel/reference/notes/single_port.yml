@@ -62,3 +62,8 @@ commands:
   SCAN:
     - >-
       On the single port, a scan that starts again at a new owner repeats elements, but misses none.
+  SENTINEL MASTER:
+    - >-
+      `num-other-sentinels` counts the other members, but is at least 2.
+      The quorum, the epoch and the fields about links and the replica are constant, because the
+      node describes itself.
