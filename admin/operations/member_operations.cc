@@ -386,9 +386,7 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
   if (!view.ok()) return view.status();
   const absl::StatusOr<NodeInfo> node = FindMember(*view->map, name);
   if (!node.ok()) return node.status();
-  if (!accept_data_loss) {
-    if (auto status = CheckCopySurvives(node->id); !status.ok()) return status;
-  }
+  if (!accept_data_loss) RETURN_IF_ERROR(CheckCopySurvives(node->id));
   // A replica may have been promoted while that check waited.
   const absl::StatusOr<ClusterView> checked = control_.View();
   if (!checked.ok()) return checked.status();
