@@ -40,6 +40,9 @@ commands:
   CLUSTER SETSLOT:
     - >-
       `TIMEOUT` has no effect, because the command waits for the ledger and not for replicas.
+  CLUSTER SHARDS:
+    - >-
+      A shard has no field `id`. Use `CLUSTER MYSHARDID`.
   COMMAND INFO:
     - >-
       It shows the flags `may_replicate`, `protected` and `touches_arbitrary_keys`, which Valkey
@@ -95,6 +98,10 @@ commands:
   MSETEX:
     - >-
       A script cannot use it to write to a slot of another node.
+  SHUTDOWN:
+    - >-
+      `FAILOVER` chooses a replica with `cluster-replica-no-failover` only if all others count as
+      failed. Keep `shutdown-timeout` above the node timeout.
   SLOWLOG GET:
     - >-
       Unlike in Valkey, the log omits a blocking command that times out.
