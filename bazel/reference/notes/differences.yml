@@ -18,6 +18,10 @@ commands:
     - >-
       Unlike in Valkey, `CLIENT INFO` and `CLIENT LIST` inside `EXEC` show the caller's transaction
       as ended.
+  CLIENT TRACKING:
+    - >-
+      An invalidation may precede the keyspace messages of the same change, where Valkey sends it
+      after them.
   CLUSTER COUNTKEYSINSLOT:
     - >-
       On the target of a slot move and on its replicas, the count includes the keys that have
@@ -56,6 +60,8 @@ commands:
   DEBUG:
     - >-
       `DEBUG SLOTMIGRATION PREVENT-FAILOVER` does not exist.
+    - >-
+      `DIGEST-VALUE` differs from Valkey's for a hash with field expiries.
   EVAL:
     - >-
       Unlike Lua 5.1, slotmesh accepts `goto`, escapes such as `"\x41"`, `string.rep` with a
@@ -67,6 +73,10 @@ commands:
     - >-
       A cluster refuses scripts and queued commands in Redis's order and words, where Valkey's
       differ.
+  FT.CREATE:
+    - >-
+      The time to link a vector grows with `EF_CONSTRUCTION`, even with few dimensions and a small
+      `M`.
   GEOSEARCH:
     - >-
       Among places at an equal distance, geo searches with `COUNT` may choose others than Valkey
