@@ -136,6 +136,10 @@ class BuildContainerTest(_Platform):
         return self.host.run(f"PATH=/run/bin:/usr/sbin:/usr/bin; cd slotmesh; {script}",
                              timeout=BUILD_SECONDS)
 
+    def test_the_account_has_the_lasting_home_and_may_install_packages(self):
+        account = self.shell("bazel/container/run build sudo getent passwd 1000")
+        self.assertIn(":/var/lib/builder:", account.splitlines()[-1])
+
     def test_linux_runs_the_programs_itself(self):
         self.addCleanup(ends.scan_folder, self.host.path("/run/.local"))
         self.addCleanup(self.shell, "./up --down")
