@@ -10,7 +10,7 @@ tool:
       Only the tool reports `node-cut-off`, `requests-fail`, `users-differ`, `settings-differ` and
       `modules-differ`.
     - >-
-      It never advises giving up a node that still answers.
+      It never advises giving up a node that still answers or refuses the tool.
   call:
     - >-
       With several nodes, the exit code is 1 if the command fails on any of them.
@@ -75,6 +75,8 @@ tool:
     - >-
       The cluster accepts a `maxclients` that locks everybody out. `--bus` with the secret is the
       way back.
+    - >-
+      A node that is loading its data applies settings afterwards.
 
 commands:
   SERVERLOG:
@@ -137,6 +139,9 @@ findings:
     - >-
       The second process serves nothing until it restarts, even if the original stops. A clone that
       starts after the original has been silent for half a node timeout counts as a restart instead.
+    - >-
+      A member refuses a clone only while it hears the original. Above 16 members, a new leader may
+      not hear the original yet, so a clone that starts during that change might replace it.
   settings-differ:
     - >-
       `check` compares `appendonly`, `appendfsync`, `maxmemory-policy`, `write-safety`,
@@ -147,3 +152,7 @@ findings:
     - >-
       `CLUSTER CANCELSLOTMIGRATIONS` on the source cancels the move. The finding is an error if the
       move already blocks writes.
+  clock-skew:
+    - >-
+      Leases do not depend on this clock. With a configured `cluster-secret`, the bus refuses new
+      connections beyond two minutes of skew.

@@ -21,8 +21,8 @@ tool:
       When it changes a running backup, the tool reads your AWS files only with `--s3-profile`.
   backup stop:
     - >-
-      The command waits about a minute for the last uploads. The retention stays set, and so do a
-      standalone node's `backup-s3-*` directives.
+      The command waits about a minute for the last uploads, and needs `--accept-data-loss` without
+      them. The retention stays set, and so do a standalone node's `backup-s3-*` directives.
   backup verify:
     - >-
       The command also fails if no moment is restorable, or if a log continues for more than a
@@ -40,7 +40,8 @@ tool:
       A slot that was moving by `MIGRATE` has keys from two moments, and the tool names it. The
       writes of a primary's last 10 ms count from the moment of its replacement.
     - >-
-      The tool waits for a replica only if its user may run `WAIT`.
+      The tool waits for a replica only if its user may run `WAIT`. It can also lose keys at a
+      primary that is cut off, if the node timeout exceeds 5 seconds.
     - >-
       A saved `maxmemory` is skipped if a primary holds more, which `--dry-run` cannot foresee. A
       saved `modules require` is skipped unless all primaries and in-sync replicas have the module.
@@ -50,6 +51,9 @@ tool:
     - >-
       The scratch node must be of the tool's release or a later one. Two RDB files must not have
       keys of the same slot.
+    - >-
+      Without `--replace`, the destination keeps its own users and settings. It also keeps a
+      different search index of the same name, and the exit code is still 0.
   backup list:
     - >-
       Only this command lists full backups. The console shows the continuous one.
@@ -95,8 +99,9 @@ findings:
       Repeating `backup start` checks at once.
     - >-
       If a clone or a former primary records too, the node that has recorded for longer wins at its
-      next upload. The other stops until it restarts, becomes a replica or gets `backup base`. A
-      shard that only a clone has does not stop by itself.
+      next upload. Until then, a restore may take the other data. The other stops until it restarts,
+      becomes a replica or gets `backup base`. A shard that only a clone has does not stop by
+      itself.
     - >-
       If a replica is promoted while its primary continues, the replica's data counts. That ends
       when the replica stops and the primary takes a write.
@@ -111,3 +116,7 @@ findings:
       twice, the later recording counts.
     - >-
       A new primary first lists its whole log, which can take over a minute with months of it in S3.
+    - >-
+      The finding also names a primary that does not record while others do. Until a new or
+      restarted recording has its first base, `status` shows the age of that recording, and not of a
+      restorable moment.

@@ -2,8 +2,8 @@ directives:
   cluster-node-timeout:
     - >-
       A node whose engine is stuck counts as dead after five node timeouts, or after
-      `busy-reply-threshold` plus one node timeout if that is longer. A slow script or an overloaded
-      engine is not stuck.
+      `busy-reply-threshold` plus one node timeout if that is longer. A slow script is not stuck,
+      nor is an overloaded engine that still finishes requests.
     - >-
       On a busy machine, TLS handshakes between members can cause elections if the timeout is as
       short as 500 ms.

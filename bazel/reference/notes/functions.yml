@@ -3,7 +3,8 @@ commands:
     - >-
       Of concurrent loads in a cluster, the first wins, or the last with `REPLACE`. A node refuses a
       client's repetition of a change if the libraries have changed again meanwhile, or if it has
-      restarted. The single port waits up to 1 s for all nodes.
+      restarted. A second such request to one node is a new change, and so is every request on the
+      single port. That port waits up to 1 s for all nodes.
   SCRIPT LOAD:
     - >-
       A cluster shares up to 10,000 scripts of 1 MiB each, and 64 MiB in all. Further scripts stay

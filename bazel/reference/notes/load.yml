@@ -26,6 +26,9 @@ tool:
     - >-
       `DEBUG` leaves no event. The first joins of `create` name no user. Above 16 members, an event
       stays at its member while there is no leader.
+    - >-
+      A successful request is listed even if it changed nothing, such as `ACL DELUSER` of an absent
+      user. A caller with only the secret has no user name. Times come from the members' clocks.
   rebalance:
     - >-
       A plan by memory or CPU aims at half of `--threshold`. It moves up to 15% more bytes to keep

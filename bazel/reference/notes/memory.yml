@@ -4,14 +4,16 @@ directives:
   maxmemory:
     - >-
       The tool's estimate of evictions ignores later writes, and adds 3 MB of buffers for each
-      source. Measuring takes about 1 MB on each primary, for which a full cache evicts even in a
-      dry run.
+      source. It judges a silent member by its last gossip report. Measuring takes about 1 MB on
+      each primary, for which a full cache evicts even in a dry run.
     - >-
-      For a copy from a file, the tool measures each key. If the destination still evicts over 1% of
-      the copied keys, the copy finishes and exits with 1.
+      For a copy from a file, the tool measures each key, and assumes that a replaced key was
+      equally large. If the destination still evicts over 1% of the copied keys, the copy finishes
+      and exits with 1.
     - >-
-      For a copy from a server, the tool samples keys and estimates low. It stops if the first pass
-      evicts over 5% of the source's number of keys.
+      For a copy from a server, the tool samples keys and estimates low. It counts 90% of their size
+      in slotmesh, or half of that in Redis or Valkey. It stops if the first pass evicts over 5% of
+      the source's number of keys.
     - >-
       Both copies only warn on a single port, or if the destination was already evicting. Such a
       cache may lose 1% of its limit without `--accept-data-loss`.
@@ -41,3 +43,6 @@ commands:
     - >-
       Lists, hashes, sets, sorted sets, arrays and the entries of streams need no samples. The size
       of a vector set is an estimate, and modules report their own.
+  XDEL:
+    - >-
+      As in Redis, the command frees memory only with the last entry of a block.

@@ -34,8 +34,8 @@ directives:
     - >-
       If other files fill the disk, the primary disconnects the replica to free the space.
     - >-
-      A diskless copy also spills under heavy writes, or when it holds up another snapshot.
-      `snapshot_spilled_bytes` in `INFO persistence` counts all spilled bytes.
+      A diskless copy also spills under heavy writes, or when it holds up another replica or
+      snapshot. `snapshot_spilled_bytes` in `INFO persistence` counts all spilled bytes.
   repl-diskless-load:
     - >-
       With `swapdb`, a replica serves reads during the load if the copy has the same history. It

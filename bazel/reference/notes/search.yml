@@ -19,6 +19,8 @@ commands:
     - >-
       Its time in `SLOWLOG` and the statistics lasts until the reply, and includes waits for other
       shards. Its memory is not checked against `maxmemory`.
+    - >-
+      A `TIMEOUT` above 10 minutes counts as 10 minutes.
   FT.AGGREGATE:
     - >-
       `FIRST_VALUE` without `BY` takes the lowest key. A missing value in an expression is null.
@@ -28,7 +30,9 @@ commands:
   FT.DROPINDEX:
     - >-
       `DD` needs write permission for all prefixes, and begins only if all shards answer. If a shard
-      fails later, the index stays, and you can repeat the command.
+      fails later, the index stays with a part of its documents, and you can repeat the command.
+    - >-
+      `SLOWLOG` omits a `DD` that has to wait.
   FLUSHDB:
     - >-
       In a transaction or script on the single port, it replies before the database's search indexes

@@ -10,6 +10,9 @@ tool:
     - >-
       Without the cluster's secret, a user of the tool can run 32 requests at a time on each node.
       It has no right to a command that `rename-command` hides.
+    - >-
+      The administrator that the cluster protects from a lockout is an enabled user who can log in,
+      and may run `ACL SETUSER`, `CONFIG GET` and `CLUSTER NODES`.
   config clear:
     - >-
       Search indexes stay. The command refuses if a live member would be left without a password.
@@ -23,6 +26,10 @@ tool:
       host's address.
     - >-
       Prometheus needs `ca.crt` and `prometheus.password` beside the generated configuration.
+  users import:
+    - >-
+      The command sets all users of the file in one change, and keeps the others. It reports a
+      faulty line in the words of `ACL LOAD`.
 
 directives:
   cluster-secret:
@@ -71,3 +78,6 @@ findings:
   users-differ:
     - >-
       Passwords are compared only for an administrator, and only if the cluster has a secret.
+  rotation-unfinished:
+    - >-
+      The finding appears only a node timeout after the rotation has stopped.

@@ -16,7 +16,8 @@ directives:
       In a shard with replicas, a synced write waits for two node timeouts before it gets
       `NOREPLICAS`. `WAIT` counts the owner's replicas, although `ROLE` lists none.
     - >-
-      Commands such as `CONFIG GET` fail if the owner is silent for two node timeouts. Replies about
+      If the selected database does not exist, the owner of the user's lowest one answers commands
+      such as `CONFIG GET`. They fail if the owner is silent for two node timeouts. Replies about
       all nodes omit a node that is silent for 1 s. Lists have at most about 14,000 lines from each
       other node.
     - >-
@@ -31,6 +32,9 @@ directives:
     - >-
       If `rename-command` hides `CONFIG` and the default user is restricted, the relay needs
       `cluster-secret`.
+    - >-
+      The relayed clients of one node share a link, which the owner schedules like one client.
+      `CLIENT LIST` shows it as `single-port-relay`.
 
 commands:
   INFO:
@@ -54,7 +58,7 @@ commands:
     - >-
       On the single port, `REDIRECT` may name a client of another node. The tracking connection
       closes if that node does not confirm an invalidation. With RESP3, an invalidation or message
-      may precede the reply that caused it.
+      may precede the reply that caused it. `FLUSHALL` invalidates the cache once for each database.
   EXEC:
     - >-
       On the single port, a command that needs a database of another shard fails. Unless it is

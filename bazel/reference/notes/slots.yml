@@ -16,13 +16,16 @@ commands:
     - >-
       The target never evicts the arriving keys. It needs room for up to 5 MB of buffers that remain
       after the move. The move pauses while the target syncs a new replica or rewrites its AOF.
+    - >-
+      The target checks `maxmemory` between batches of keys, so a move can exceed that limit. It
+      parses each string of a JSON document in one step, so a huge string delays its clients.
   CLUSTER SETSLOT:
     - >-
       Any node forwards `NODE` to the owner, which releases the slot only if it has no keys there. A
       slot cannot move atomically while it is open.
     - >-
-      A blocked client stays blocked when its slot opens. Writes to a key wait while `MIGRATE` sends
-      it.
+      A blocked client stays blocked when its slot opens. It gets `ASK` or `TRYAGAIN` if its command
+      would run with a key that has left. Writes to a key wait while `MIGRATE` sends it.
   CLUSTER DELSLOTS:
     - >-
       This releases only the node's own slots. Followed by `ADDSLOTS` in one transaction, as in
@@ -35,3 +38,7 @@ commands:
   READONLY:
     - >-
       A replica also serves `PFCOUNT`, and a script without flags until it tries to write.
+  CLUSTER SLOTS:
+    - >-
+      For a fraction of a second after a planned failover, the reply omits the former primary, so
+      the shard may seem to have no replica.
