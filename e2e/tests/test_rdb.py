@@ -201,11 +201,12 @@ class RdbTest(FilesTest):
         # The keys exceed the rewrite's buffers, so its snapshot stays open.
         node.call("EVAL", "for i = 1, 400 do redis.call('SETRANGE', i, 50000, 'x') end", 0)
         with node.connect() as client:
-            for request in ("MULTI", "BGSAVE", "BGSAVE CANCEL", "BGREWRITEAOF"):
+            for request in ("MULTI", "BGSAVE", "BGSAVE", "BGSAVE CANCEL", "BGREWRITEAOF"):
                 client.call(*request.split())
             self.assertEqual(
                 client.call("EXEC"),
                 [
+                    "Background saving scheduled",
                     "Background saving scheduled",
                     "Scheduled background saving cancelled",
                     "Background append only file rewriting scheduled",

@@ -12,6 +12,7 @@ namespace {
 constexpr std::string_view kRewritingAlready =
     "ERR Background append only file rewriting already in progress";
 constexpr std::string_view kSavingAlready = "ERR Background save already in progress";
+constexpr std::string_view kSaveScheduled = "Background saving scheduled";
 constexpr std::string_view kNotSaving =
     "ERR Background saving is currently not in progress or scheduled";
 constexpr std::string_view kNoShutdown = "ERR No shutdown in progress.";
@@ -106,14 +107,16 @@ void BgSave(CommandContext& ctx, Args args) {
   // a flush. In a transaction it begins later, as in Redis.
   Journal& journal = ctx.engine().journal;
   const bool alone = ctx.may_block() && journal.depth() == 1;
+  const bool may_schedule = schedule || !alone;
+  if (may_schedule && persistence.Status().scheduled) return ctx.reply().Simple(kSaveScheduled);
   if (alone) journal.EndUnit();
   const Persistence::Started started = persistence.SaveInBackground();
   if (alone) journal.BeginUnit();
   switch (started) {
     case Persistence::Started::kYes:
       // A plain BGSAVE waits for its turn too, but its callers know only one successful reply.
-      return ctx.reply().Simple((schedule || !alone) && persistence.Status().scheduled
-                                    ? "Background saving scheduled"
+      return ctx.reply().Simple(may_schedule && persistence.Status().scheduled
+                                    ? kSaveScheduled
                                     : "Background saving started");
     case Persistence::Started::kAlreadySaving:
       return ctx.reply().Error(kSavingAlready);
