@@ -18,9 +18,9 @@ inline std::string Describe(const DatabaseName& name) {
 
 // "100 slots", "1 whole database", or "100 slots and 2 whole databases".
 inline std::string DescribeOwned(int hash_slots, int databases) {
-  if (databases == 0) return StrCat(hash_slots, " slots");
+  if (databases == 0) return Counted(hash_slots, "slot");
   const std::string whole = Counted(databases, "whole database");
-  return hash_slots == 0 ? whole : StrCat(hash_slots, " slots and ", whole);
+  return hash_slots == 0 ? whole : StrCat(Counted(hash_slots, "slot"), " and ", whole);
 }
 inline std::string DescribeOwned(const SlotSet& owned) {
   return DescribeOwned(owned.HashSlots().count(), owned.WholeSlots().count());

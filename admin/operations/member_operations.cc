@@ -10,6 +10,7 @@
 #include "admin/operations/join_node.h"
 #include "admin/operations/operations.h"
 #include "admin/operations/role_runner.h"
+#include "admin/operations/stranded_guard.h"
 #include "admin/view/voters.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
@@ -338,7 +339,7 @@ absl::Status Operations::EmptyShard(const NodeInfo& node, bool accept_data_loss)
     if (!IsPrimary(shard, node.id)) return absl::OkStatus();
     const bool unreachable = IsUnreachable(HealthOfPrimary(*view, *shard));
     if (unreachable && accept_data_loss && !has_answered) return GiveUpShard(*view, *shard);
-    if (shard->slots.empty()) return absl::OkStatus();
+    if (shard->slots.empty()) return GuardStrandedKeys(control_, environment_, *shard);
     if (pass > 0 && !unreachable) break;
     has_answered = accept_data_loss && !unreachable && control_.HoldingsOf(node.id).ok();
     drained = DrainShard(shard->id);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "admin/operations/eviction_guard.h"
+#include "admin/operations/stranded_guard.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
@@ -88,6 +89,7 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
     return absl::OkStatus();
   }
   WarnOfStaleReplicas(plan);
+  RETURN_IF_ERROR(GuardStrandedKeys(control_, environment_, plan));
   RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPlan(plan));
   if (dry_run) {
     environment_.Report("done", StrCat("would ", DescribePlan(plan, "assign", "move")), true);

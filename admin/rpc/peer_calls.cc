@@ -34,8 +34,11 @@ absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::Node
   const auto reply = Ask<wire::HoldingsReply>(auth, member, wire::HoldingsRequest());
   if (!reply.ok()) return reply.status();
   const auto unowned = slots::SlotSet::Parse(reply->unowned_slots());
-  if (!unowned.has_value()) return absl::DataLossError("its answer names invalid slots");
-  return Holdings{reply->keys(), reply->lost_on_restart(), *unowned, reply->backup_pending()};
+  const auto stranded = slots::SlotSet::Parse(reply->stranded_slots());
+  if (!unowned.has_value() || !stranded.has_value())
+    return absl::DataLossError("its answer names invalid slots");
+  return Holdings{reply->keys(), reply->lost_on_restart(), *unowned, reply->backup_pending(),
+                  *stranded};
 }
 
 absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeInfo& member) {

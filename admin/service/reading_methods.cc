@@ -64,8 +64,7 @@ absl::Status OnHoldings(RunningCall& call, const wire::HoldingsRequest&,
   reply->set_lost_on_restart(holdings.lost_on_restart);
   reply->set_unowned_slots(holdings.unowned_slots.ToString());
   reply->set_backup_pending(holdings.backup_pending);
-  ASSIGN_OR_RETURN(const ClusterView view, call.control().View());
-  reply->set_stranded_slots(view.stranded_slots.ToString());
+  reply->set_stranded_slots(holdings.stranded_slots.ToString());
   return absl::OkStatus();
 }
 

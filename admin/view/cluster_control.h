@@ -35,6 +35,7 @@ struct Holdings {
   bool lost_on_restart = false;  // It has keys, and no file keeps them.
   slots::SlotSet unowned_slots;  // Slots without an owner of which it holds keys.
   bool backup_pending = false;   // It may have writes that the continuous backup has not stored.
+  slots::SlotSet stranded_slots = {};  // See ClusterView.
 };
 
 struct DatabaseSize {

@@ -3,6 +3,7 @@
 from harness.shared_config import SharedConfigTest
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
+from harness.waits import wait_until
 
 SLOT = hash_slot("b")
 KEYS = [f"{{b}}{number}" for number in range(1100)]  # More than the tool lists at once.
@@ -45,3 +46,25 @@ class StrandedKeysTest(SharedConfigTest):
         self.await_findings(set())
         self.assertEqual(owner.call("GET", KEYS[0]), b"new")
         self.assertEqual(holder.call("GET", "a"), b"its own")
+
+    def test_only_a_change_that_would_delete_them_needs_consent(self):
+        self.password = "of-this-test"
+        owner, holder = self.form(2, options={"requirepass": self.password, "cluster-databases": 2,
+                                              "cluster-allow-replica-migration": "no"})
+        self.strand(owner, holder)
+        advice = f"run slotmesh recover-keys {holder.address} first"
+        reshard = ("reshard", "--to", holder.address, "--slot-range")
+        drain, remove = ("drain", holder.address), ("remove-node", holder.address)
+        for asked in (owner, holder):
+            wait_until(lambda one=asked: "keys-stranded" in one.cluster_info()["cluster_findings"],
+                       20, "gossip has brought the report")
+            for words in ((*reshard, SLOT), drain, remove):
+                for mode in ("--yes", "--dry-run"):
+                    self.assertIn(advice, self.tool(*words, mode, node=asked, code=1))
+        self.assertIn("moved 1 slot\n", self.tool(*reshard, SLOT + 1, "--yes"))
+
+        self.assertIn("stranded keys of 1 slot", self.tool(*drain, "--yes", "--accept-data-loss"))
+        self.assertIn(advice, self.tool(*remove, "--yes", code=1))
+        self.tool("recover-keys", holder.address)
+        self.tool(*remove, "--yes")
+        self.assertEqual(owner.call("MGET", *KEYS), [b"old"] * len(KEYS))

@@ -1,0 +1,69 @@
+#include "admin/operations/stranded_guard.h"
+
+#include <string>
+
+#include "absl/functional/function_ref.h"
+#include "slots/base/status_macros.h"
+#include "slots/base/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+// The slots whose stranded keys the shard loses. A primary without slots may become a replica.
+slots::SlotSet SlotsAtRisk(const Plan& plan, const slots::ShardInfo& shard) {
+  slots::SlotSet received;
+  slots::SlotSet kept = shard.slots;
+  for (const Move& move : plan) {
+    if (move.to == shard.id) received |= move.slots;
+    if (move.from == shard.id) kept -= move.slots;
+  }
+  return kept.empty() && received.empty() && !shard.slots.empty() ? slots::SlotSet::All()
+                                                                  : received;
+}
+
+bool ReportsStrandedKeys(const ClusterView& view, const slots::ShardInfo& shard) {
+  const NodeState& state = view.StateOf(shard.primary);
+  return state.health == NodeHealth::kOnline && state.report.has_value() &&
+         state.report->Has(Symptom::kKeysStranded);
+}
+
+absl::Status GuardShards(ClusterControl& control, const OperationEnvironment& environment,
+                         absl::FunctionRef<slots::SlotSet(const slots::ShardInfo&)> at_risk) {
+  if (environment.on_evictions == OnEvictions::kIgnore) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const ClusterView view, control.View());
+  for (const slots::ShardInfo& shard : view.map->data().shards) {
+    if (!ReportsStrandedKeys(view, shard)) continue;
+    slots::SlotSet lost = at_risk(shard);
+    if (lost.empty()) continue;
+    ASSIGN_OR_RETURN(const Holdings holdings, control.HoldingsOf(shard.primary));
+    lost &= holdings.stranded_slots;
+    if (lost.empty()) continue;
+    const std::string name = PrimaryAddress(*view.map, shard.id);
+    const std::string harm = StrCat("this change can delete the stranded keys of ",
+                                    Counted(lost.count(), "slot"), " on ", name);
+    if (environment.on_evictions == OnEvictions::kRefuse) {
+      return absl::FailedPreconditionError(
+          StrCat("refused, because ", harm, ". To keep the keys, run slotmesh recover-keys ", name,
+                 " first; to delete them, add --accept-data-loss"));
+    }
+    environment.Report("risk", "warning: " + harm);
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::Status GuardStrandedKeys(ClusterControl& control, const OperationEnvironment& environment,
+                               const Plan& plan) {
+  return GuardShards(control, environment,
+                     [&](const slots::ShardInfo& shard) { return SlotsAtRisk(plan, shard); });
+}
+
+absl::Status GuardStrandedKeys(ClusterControl& control, const OperationEnvironment& environment,
+                               const slots::ShardInfo& leaving) {
+  return GuardShards(control, environment, [&](const slots::ShardInfo& shard) {
+    return shard.id == leaving.id ? slots::SlotSet::All() : slots::SlotSet();
+  });
+}
+
+}  // namespace slotmesh::admin
