@@ -48,7 +48,9 @@ tool:
     - >-
       The tool sends the keys one by one with `MIGRATE`, as your user. A key stays if its owner has
       one of that name, and the command then exits with 1. A key that a client has deleted meanwhile
-      returns.
+      is recreated.
+    - >-
+      A dry run only counts the keys. It finds no conflicts and no missing rights.
   database create:
     - >-
       To create the cluster's first database, the ledger's leader must know each member's version.
@@ -77,6 +79,10 @@ tool:
       way back.
     - >-
       A node that is loading its data applies settings afterwards.
+  remove-node:
+    - >-
+      The wait for the last uploads of a continuous backup comes after the slots have moved, so a
+      dry run does not try it.
 
 commands:
   SERVERLOG:
@@ -156,3 +162,8 @@ findings:
     - >-
       Leases do not depend on this clock. With a configured `cluster-secret`, the bus refuses new
       connections beyond two minutes of skew.
+  keys-stranded:
+    - >-
+      The finding appears after one node timeout. From then on, the tool needs `--accept-data-loss`
+      to move those slots to the node, or to drain or remove it, because that deletes the keys.
+      `CLUSTER` commands and automatic moves do not ask.

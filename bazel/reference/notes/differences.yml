@@ -12,7 +12,7 @@ commands:
       A fraction, such as `0.03`, may have fewer digits than in Redis.
   BGSAVE:
     - >-
-      During another snapshot, `BGSAVE` waits for its turn instead of failing. With `SCHEDULE`, it
+      During an AOF rewrite, `BGSAVE` waits for its turn instead of failing. With `SCHEDULE`, it
       then replies `Background saving scheduled`.
   CLIENT INFO:
     - >-
@@ -117,9 +117,9 @@ commands:
       Unlike in Valkey, the log omits a blocking command that times out.
   SUBSCRIBE:
     - >-
-      Nodes send a message only where it has subscribers. So the confirmation waits for the nodes
-      that publish, at most 50 ms, and not in a transaction. A node that is slower may withhold the
-      first messages.
+      A node sends a message only to the nodes that have subscribers for it. So each `SUBSCRIBE`
+      waits up to 50 ms until the publishing nodes know of it. In a transaction, it does not wait.
+      Messages that a node publishes before it knows are lost to this subscriber.
   XINFO STREAM:
     - >-
       As in Redis, the reply shows idempotent producers.
