@@ -1,3 +1,4 @@
+#!/usr/bin/python3
 """The checks of the soak test reject each kind of wrong result."""
 
 import threading
