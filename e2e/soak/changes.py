@@ -22,6 +22,8 @@ KILLS = ("kill_node", "kill_host")
 # These replace a primary, which may abort a move.
 _ROLE_CHANGES = (*KILLS, "restart_host", "fail_over")
 _SLOTS_PER_MOVE = 128
+# The hosts take turns, because a node deletes a replaced library only after ten minutes of uptime.
+_VICTIM_SECONDS = 12 * 60
 
 
 class Moves:
@@ -115,6 +117,7 @@ class Disturbances:
         )}
         self.names = tuple(self._kinds)
         self._pending: list[str] = []
+        self._begin = time.monotonic()
 
     def turn(self) -> None:
         self._pending = self._pending or self._random.sample(self.names, len(self.names))
@@ -124,31 +127,35 @@ class Disturbances:
             self._await_traffic()
             self._cluster.await_health()
 
+    def _victim(self) -> str:
+        turns = int((time.monotonic() - self._begin) / _VICTIM_SECONDS)
+        return self._cluster.mortals[turns % len(self._cluster.mortals)]
+
     def kill_node(self) -> None:
         """Restarts the node at once, as systemd does, so before the cluster has replaced it."""
-        host = self._random.choice(self._cluster.mortals)
+        host = self._victim()
         pid = self._random.choice(self._cluster.pids(host))
         os.kill(pid, signal.SIGKILL)
         wait_until(lambda: pid not in self._cluster.pids(host), 10, "the node has ended")
         self._cluster.machine(host, "up")
 
     def kill_host(self) -> None:
-        host = self._random.choice(self._cluster.mortals)
+        host = self._victim()
         self._cluster.kill(host)
         self._await_traffic()
         self._cluster.machine(host, "up")
 
     def restart_host(self) -> None:
-        host = self._random.choice(self._cluster.mortals)
+        host = self._victim()
         self._cluster.machine(host, "stop --wait 2m")
         self._await_traffic()
         self._cluster.machine(host, "up")
 
     def fail_over(self) -> None:
-        """Hands the survivor's shards to other hosts, or few kills would hit a primary."""
-        for node in self._cluster.nodes("primary"):
-            if node["host"] == self._cluster.survivor:
-                self._cluster.run(f"failover {node['address']} --step-down --accept-data-loss")
+        """Promotes the victim's replicas, or few kills would hit a primary."""
+        for node in self._cluster.nodes("replica"):
+            if node["host"] == self._victim():
+                self._cluster.run(f"failover {node['address']} --promote --accept-data-loss")
 
     def rotate_secret(self) -> None:
         self._cluster.run("secret rotate")

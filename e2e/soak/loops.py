@@ -1,6 +1,7 @@
 """Threads that each repeat one function, until they are stopped or one of them fails."""
 
 import threading
+import time
 from collections.abc import Callable
 
 
@@ -24,10 +25,14 @@ class Loops:
         if self._errors:
             raise self._errors[0]
 
-    def repeat(self, turn: Callable[[], None], pause_seconds: float) -> None:
+    def repeat(self, turn: Callable[[], None], period_seconds: float) -> None:
+        """A fixed rate keeps the work level while other load on the machine comes and goes."""
+
         def run() -> None:
+            due = time.monotonic() + period_seconds
             try:
-                while not self._stopping.wait(pause_seconds):
+                while not self._stopping.wait(due - time.monotonic()):
+                    due = time.monotonic() + period_seconds
                     turn()
             except Exception as error:
                 self._errors.append(error)

@@ -70,12 +70,12 @@ class SoakTest(E2eTest):
         disturbances = Disturbances(self.cluster, self.timeline, moves, self.await_traffic, SEED)
         with Loops(self.failed) as traffic, Loops(self.failed) as operators:
             for bank in self.banks:
-                traffic.repeat(bank.turn, 0.05)
+                traffic.repeat(bank.turn, 0.2)
             for cache in self.caches:
-                traffic.repeat(cache.turn, 0.15)
-            operators.repeat(moves.turn, 2)
-            operators.repeat(disturbances.turn, 3)
-            operators.repeat(restores.turn, 30)
+                traffic.repeat(cache.turn, 0.2)
+            operators.repeat(moves.turn, 7)
+            operators.repeat(disturbances.turn, 17)
+            operators.repeat(restores.turn, 50)
             operators.repeat(self.sample, 3)
             self.failed.wait(MINUTES * 60)
         counts = self.timeline.counts()
@@ -111,6 +111,6 @@ class SoakTest(E2eTest):
 
     def test_no_write_is_lost_each_moment_restores_and_resources_stay_level(self):
         self.soak()
-        self.check_data()
-        self.check_levels()
-        self.check_memory_returns()
+        for check in (self.check_data, self.check_levels, self.check_memory_returns):
+            with self.subTest(check.__name__):
+                check()

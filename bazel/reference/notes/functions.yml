@@ -5,6 +5,9 @@ commands:
       client's repetition of a change if the libraries have changed again meanwhile, or if it has
       restarted. A second such request to one node is a new change, and so is every request on the
       single port. That port waits up to 1 s for all nodes.
+    - >-
+      A member deletes the file of a replaced library after it has run for ten more minutes without
+      a restart. All its libraries take at most 128 MiB.
   SCRIPT LOAD:
     - >-
       A cluster shares up to 10,000 scripts of 1 MiB each, and 64 MiB in all. Further scripts stay
