@@ -289,6 +289,9 @@ class WaitingRolesTest(RolesTest):
         self.refuses(f"{down.address} does not answer", "add-node", *self.start("dd"),
                      "--replicas", 1)
         down.start()
+        # Unlike a real run, a dry run does not wait until gossip reports the replica's copy.
+        wait_until(lambda: steps_in("\n".join(self.json(*ROLES, "--dry-run")["steps"])), SECONDS,
+                   "the asked member knows of the copy", pause=0.2)
         self.rehearse_and_run(*ROLES)
 
     def test_roles_change_only_after_a_move_of_slots(self):
