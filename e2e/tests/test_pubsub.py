@@ -54,6 +54,7 @@ class PubSubTest(ClusterTest):
     def test_a_confirmed_subscription_gets_the_very_next_message(self):
         first, second, _ = self.cluster.nodes
         channel = self.subscriber(first, "SUBSCRIBE", "next")
+        checked = 0
         with second.connect() as publisher:
             for number in range(40):
                 name = f"next:{number}"
@@ -63,6 +64,8 @@ class PubSubTest(ClusterTest):
                 if time.monotonic() - began < CONFIRMATION_SECONDS:
                     publisher.call("PUBLISH", name, "x")
                     read_until(channel, ["message", name, "x"])
+                    checked += 1
+        self.assertGreater(checked, 0, "the publisher has answered no subscription")
 
     def test_a_stalled_publisher_does_not_prevent_subscriptions(self):
         first, second, _ = self.cluster.nodes
