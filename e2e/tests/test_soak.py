@@ -26,7 +26,7 @@ MINUTES = float(os.environ.get("SLOTMESH_SOAK_MINUTES") or rounds(10, nightly=60
 SEED = int(os.environ.get("SLOTMESH_SEED") or 1)
 # The backup grows until the nodes first prune it.
 WARM_UP_SECONDS = KEEP_SECONDS + 2 * BASE_SECONDS
-# What an emptied node may have allocated beyond a new one, such as its events and statistics.
+# An emptied node may use this much more memory than a new one, as for its events and statistics.
 RESIDUE_BYTES = 8 << 20
 
 

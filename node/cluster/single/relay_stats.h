@@ -1,4 +1,4 @@
-// What the relay has done for this node's clients, and what they wait for. Plain data.
+// The relay's counters, and its current links and waiting clients. Plain data.
 #ifndef SLOTMESH_NODE_CLUSTER_SINGLE_RELAY_STATS_H_
 #define SLOTMESH_NODE_CLUSTER_SINGLE_RELAY_STATS_H_
 
