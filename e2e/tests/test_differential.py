@@ -115,6 +115,13 @@ class DifferentialTest(E2eTest):
         steps = [line.split() for line in lines]
         self.assertIsNone(crowd.Crowd(self.pair, self.exceptions).play(steps))
 
+    def test_own_changes_and_last_pops_invalidate_after_their_messages(self):
+        lines = (b"3 CLIENT TRACKING ON", b"3 PSUBSCRIBE __keyevent*", b"3 EXISTS a",
+                 b"3 RPUSH a x", b"3 EXISTS a", b"0 RPOP a", b"0 ZADD a 1 x", b"3 EXISTS a",
+                 b"0 ZPOPMIN a")
+        steps = [line.split() for line in lines]
+        self.assertIsNone(crowd.Crowd(self.pair, self.exceptions).play(steps))
+
     def test_command_info_differs_only_where_listed(self):
         theirs, ours = (dict(command_facts(node.call("COMMAND"))) for node in self.pair.nodes)
         differing = {key for key in theirs.keys() & ours.keys() if theirs[key] != ours[key]}

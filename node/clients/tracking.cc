@@ -126,6 +126,10 @@ void Tracking::AddPrefix(Client& client, std::string_view prefix) {
 
 void Tracking::Disable(Client& client) {
   if (client.tracking == nullptr) return;
+  for (const Deferred& one : deferred_) {
+    if (one.client == &client) SendOne(client, one.key);
+  }
+  std::erase_if(deferred_, [&](const Deferred& one) { return one.client == &client; });
   for (const std::string& prefix : client.tracking->prefixes) {
     const auto found = prefixes_.find(prefix);
     found->second.clients.erase(client.id());
@@ -174,7 +178,6 @@ void Tracking::Invalidate(const Change& change) {
 
 void Tracking::TellReaders(Keys::iterator key, const Change* change) {
   const std::string_view name = key->first;
-  const absl::Span<const std::string_view> names(&name, 1);
   Readers& readers = key->second;
   items_ -= std::erase_if(readers.ids, [&](uint64_t id) {
     const auto found = clients_.find(id);
@@ -182,7 +185,7 @@ void Tracking::TellReaders(Keys::iterator key, const Change* change) {
     Client& client = *found->second;
     if (change != nullptr && client.single.tenant() != change->tenant) return false;
     if (change == nullptr || change->by != &client || !client.tracking->no_loop) {
-      Send(client, &names);
+      SendOrDefer(client, name);
     }
     return true;
   });
@@ -256,7 +259,7 @@ void Tracking::SendFlush() {
   bool told_all = true;
   for (const auto& [id, client] : clients_) {
     if (flushed.contains(client->single.tenant())) {
-      Send(*client, nullptr);
+      SendOrDefer(*client, std::nullopt);
     } else {
       told_all = false;
     }
@@ -307,6 +310,24 @@ void Tracking::Send(Client& client, const absl::Span<const std::string_view>* ke
   Client* target = mode.redirect == 0 ? &client : all_clients_.Find(mode.redirect);
   if (target == nullptr) return BreakRedirect(client);
   Deliver(*target, /*redirected=*/mode.redirect != 0, keys);
+}
+
+void Tracking::SendOne(Client& client, std::optional<std::string_view> key) {
+  if (!key.has_value()) return Send(client, nullptr);
+  const Args keys(&*key, 1);
+  Send(client, &keys);
+}
+
+void Tracking::SendOrDefer(Client& client, std::optional<std::string_view> key) {
+  if (!defers_all_ && &client != pushes_.running()) return SendOne(client, key);
+  deferred_.push_back({&client, std::optional<std::string>(key)});
+}
+
+void Tracking::SendDeferred(size_t first) {
+  const std::vector<Deferred> due(deferred_.begin() + static_cast<ptrdiff_t>(first),
+                                  deferred_.end());
+  deferred_.resize(first);
+  for (const Deferred& one : due) SendOrDefer(*one.client, one.key);
 }
 
 void Tracking::BreakRedirect(Client& client) {

@@ -17,6 +17,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -101,6 +102,20 @@ class Tracking {
   // Notifies a tracking client that the target of its REDIRECT is gone.
   void BreakRedirect(Client& client);
 
+  // As in Valkey, the invalidations that a client causes for itself follow all other messages of
+  // its request. Call SendDeferred() once the request has ended.
+  bool has_deferred() const { return !deferred_.empty(); }
+  void SendDeferred(size_t first = 0);
+  // Runs `change`, whose invalidations follow its keyspace messages for all clients.
+  void InvalidateAfter(absl::FunctionRef<void()> change) {
+    if (!active()) return change();
+    const size_t earlier = deferred_.size();
+    const bool outer = std::exchange(defers_all_, true);
+    change();
+    defers_all_ = outer;
+    if (deferred_.size() > earlier) SendDeferred(earlier);
+  }
+
   // What a command has flushed. Right after it.
   bool flush_waits() const { return !flushed_.empty(); }
   void SendFlush();
@@ -137,6 +152,10 @@ class Tracking {
     std::string_view key;
     const Client* by;  // Null if no client made it.
   };
+  struct Deferred {
+    Client* client;
+    std::optional<std::string> key;  // Absent for a flush.
+  };
 
   absl::Status CheckOptions(const Client& client, const Options& options) const;
   static absl::Status CheckPrefixes(const Client& client, const Options& options);
@@ -144,6 +163,9 @@ class Tracking {
   void Invalidate(const Change& change);
   // Tells and forgets the readers of one tenant, or all readers if `change` is null.
   void TellReaders(Keys::iterator key, const Change* change);
+  // No key means all keys.
+  void SendOrDefer(Client& client, std::optional<std::string_view> key);
+  void SendOne(Client& client, std::optional<std::string_view> key);
   void ForgetKeys();
   void Note(const Change& change);
   void NoteUnder(Prefix& prefix, const Change& change);
@@ -161,6 +183,8 @@ class Tracking {
   size_t items_ = 0;
   std::map<std::string, Prefix, std::less<>> prefixes_;
   std::set<std::string, std::less<>> flushed_;  // The tenants that SendFlush() will tell.
+  std::vector<Deferred> deferred_;              // Empty between requests.
+  bool defers_all_ = false;
   bool broadcast_waits_ = false;
   uint64_t steps_ = 0;
 };

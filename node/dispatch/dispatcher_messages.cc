@@ -50,6 +50,9 @@ void Dispatcher::RememberRead(CommandContext& ctx, Args args) {
 
 void Dispatcher::EndPushes(Client& client, const Command& command) {
   engine_.messages.pushes.End();
+  if (engine_.messages.tracking.has_deferred()) [[unlikely]] {
+    engine_.messages.tracking.SendDeferred();
+  }
   if (engine_.messages.tracking.flush_waits()) [[unlikely]] {
     engine_.messages.tracking.SendFlush();
   }

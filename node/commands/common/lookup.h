@@ -110,8 +110,10 @@ inline void NotifyOverwritten(CommandContext& ctx, const HashedKey& key, int dat
 
 // The key's value has become empty: the key goes.
 inline void DeleteEmptied(CommandContext& ctx, const HashedKey& key) {
-  ctx.db().Delete(key, ctx.now_ms());
-  ctx.Notify(kNotifyGeneric, "del", key.bytes);
+  ctx.engine().messages.tracking.InvalidateAfter([&] {
+    ctx.db().Delete(key, ctx.now_ms());
+    ctx.Notify(kNotifyGeneric, "del", key.bytes);
+  });
 }
 
 // Sets the key to the string, whether it is there (`ref`, which stays up to date) or not.

@@ -64,9 +64,11 @@ void EndShrinking(CommandContext& ctx, const HashedKey& key, List& list, std::st
 }
 
 void DropList(CommandContext& ctx, const HashedKey& key, std::string_view event) {
-  ctx.db().Delete(key, ctx.now_ms());
-  ctx.Notify(kNotifyList, event, key.bytes);
-  ctx.Notify(kNotifyGeneric, "del", key.bytes);
+  ctx.engine().messages.tracking.InvalidateAfter([&] {
+    ctx.db().Delete(key, ctx.now_ms());
+    ctx.Notify(kNotifyList, event, key.bytes);
+    ctx.Notify(kNotifyGeneric, "del", key.bytes);
+  });
 }
 
 // LPUSH key element [element ...]: how long the list is now.

@@ -82,9 +82,11 @@ Zset& CreateZset(CommandContext& ctx, const HashedKey& key, uint64_t members, si
 
 void AfterRemoval(CommandContext& ctx, const HashedKey& key, const Zset& zset,
                   std::string_view event) {
-  ctx.db().SignalModified(key);
-  ctx.Notify(kNotifyZset, event, key.bytes);
-  if (zset.size() == 0) DeleteEmptied(ctx, key);
+  ctx.engine().messages.tracking.InvalidateAfter([&] {
+    ctx.db().SignalModified(key);
+    ctx.Notify(kNotifyZset, event, key.bytes);
+    if (zset.size() == 0) DeleteEmptied(ctx, key);
+  });
 }
 
 void RemoveRanks(CommandContext& ctx, const HashedKey& key, Zset& zset, RankInterval ranks,
@@ -96,9 +98,11 @@ void RemoveRanks(CommandContext& ctx, const HashedKey& key, Zset& zset, RankInte
     zset.Remove(ranks, [](std::string_view, double) {});
     return AfterRemoval(ctx, key, zset, event);
   }
-  ctx.db().Delete(key, ctx.now_ms());
-  ctx.Notify(kNotifyZset, event, key.bytes);
-  ctx.Notify(kNotifyGeneric, "del", key.bytes);
+  ctx.engine().messages.tracking.InvalidateAfter([&] {
+    ctx.db().Delete(key, ctx.now_ms());
+    ctx.Notify(kNotifyZset, event, key.bytes);
+    ctx.Notify(kNotifyGeneric, "del", key.bytes);
+  });
 }
 
 void StoreZset(CommandContext& ctx, const HashedKey& key, absl::Span<const MemberScore> members,
