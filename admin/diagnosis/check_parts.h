@@ -50,8 +50,6 @@ Finding FullSyncsRepeat(const std::string& address, const std::string& command);
 Finding ReplicaLagging(const std::string& address, const std::string& command);
 
 bool IsOnline(const ClusterView& view, const slots::NodeId& id);
-// True if the member is online and reports the symptom.
-bool Shows(const ClusterView& view, const slots::NodeId& id, Symptom symptom);
 // The number of keys in the member's latest report. 0 without a report.
 uint64_t KeysOf(const ClusterView& view, const slots::NodeId& id);
 // The member's current address, as AddressOf() writes it.

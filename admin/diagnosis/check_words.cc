@@ -12,11 +12,6 @@ bool IsOnline(const ClusterView& view, const slots::NodeId& id) {
   return view.StateOf(id).health == NodeHealth::kOnline;
 }
 
-bool Shows(const ClusterView& view, const slots::NodeId& id, Symptom symptom) {
-  const std::optional<HealthReport>& report = view.StateOf(id).report;
-  return IsOnline(view, id) && report.has_value() && report->Has(symptom);
-}
-
 uint64_t KeysOf(const ClusterView& view, const slots::NodeId& id) {
   const std::optional<HealthReport>& report = view.StateOf(id).report;
   return report.has_value() ? report->keys : 0;

@@ -21,18 +21,12 @@ slots::SlotSet SlotsAtRisk(const Plan& plan, const slots::ShardInfo& shard) {
                                                                   : received;
 }
 
-bool ReportsStrandedKeys(const ClusterView& view, const slots::ShardInfo& shard) {
-  const NodeState& state = view.StateOf(shard.primary);
-  return state.health == NodeHealth::kOnline && state.report.has_value() &&
-         state.report->Has(Symptom::kKeysStranded);
-}
-
 absl::Status GuardShards(ClusterControl& control, const OperationEnvironment& environment,
                          absl::FunctionRef<slots::SlotSet(const slots::ShardInfo&)> at_risk) {
   if (environment.on_evictions == OnEvictions::kIgnore) return absl::OkStatus();
   ASSIGN_OR_RETURN(const ClusterView view, control.View());
   for (const slots::ShardInfo& shard : view.map->data().shards) {
-    if (!ReportsStrandedKeys(view, shard)) continue;
+    if (!Shows(view, shard.primary, Symptom::kKeysStranded)) continue;
     slots::SlotSet lost = at_risk(shard);
     if (lost.empty()) continue;
     ASSIGN_OR_RETURN(const Holdings holdings, control.HoldingsOf(shard.primary));

@@ -118,4 +118,10 @@ std::optional<uint32_t> ClusterView::BackupAgeSeconds() const {
   return highest;
 }
 
+bool Shows(const ClusterView& view, const slots::NodeId& id, Symptom symptom) {
+  const NodeState& state = view.StateOf(id);
+  return state.health == NodeHealth::kOnline && state.report.has_value() &&
+         state.report->Has(symptom);
+}
+
 }  // namespace slotmesh::admin

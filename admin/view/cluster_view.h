@@ -140,6 +140,9 @@ struct ClusterView {
   uint64_t LagOf(const slots::NodeId& replica) const;
 };
 
+// True if the member is online and reports the symptom.
+bool Shows(const ClusterView& view, const slots::NodeId& id, Symptom symptom);
+
 }  // namespace slotmesh::admin
 
 #endif  // SLOTMESH_ADMIN_VIEW_CLUSTER_VIEW_H_

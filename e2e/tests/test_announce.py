@@ -138,7 +138,7 @@ class AnnounceTest(E2eTest):
         node.call("SET", "k", "v")
         node.call("CLUSTER", "DELSLOTS", "0")
         node.call("CLUSTER", "ADDSLOTS", "0")
-        self.assertRegex(node.process.log(), r"(?s)state changed: fail, because 1 slots are not "
+        self.assertRegex(node.process.log(), r"(?s)state changed: fail, because 1 slot is not "
                                              r"assigned.*state changed: ok, after \d+ ms")
         node.stop()
         node.start()

@@ -58,6 +58,18 @@ void HoldReplyUntilAnswered(CommandContext& ctx, uint64_t begin, AllNodes::Ticke
 inline void HoldReplyUntilAnswered(CommandContext& ctx, uint64_t begin, AllNodes::Ticket ticket) {
   HoldReplyUntilAnswered(ctx, begin, ticket, [](Client&, const AllNodes::Answers&) {});
 }
+// Like HoldReplyUntilAnswered, but sends the reply after `millis` even if answers are missing.
+inline void HoldReplyAtMost(CommandContext& ctx, uint64_t begin, AllNodes::Ticket ticket,
+                            int64_t millis) {
+  if (ticket == 0 || !MayAwaitNodes(ctx)) return;
+  BlockedClients& blocked = ctx.engine().blocked;
+  const BlockedClients::Ticket wait =
+      blocked.Block(ctx.client(), ctx.now_ms() + millis, [](Client&) {});
+  ctx.client().withheld_from = begin;
+  ctx.engine().all_nodes->Await(ticket, [&blocked, wait](const AllNodes::Answers&) {
+    blocked.Complete(wait, [](Client&) {});
+  });
+}
 
 // Adds up word `index` of all answers. A word that is missing or no count adds nothing.
 inline int64_t SumOfAnswers(const AllNodes::Answers& answers, size_t index = 0) {

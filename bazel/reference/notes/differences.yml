@@ -18,10 +18,6 @@ commands:
     - >-
       Unlike in Valkey, `CLIENT INFO` and `CLIENT LIST` inside `EXEC` show the caller's transaction
       as ended.
-  CLIENT TRACKING:
-    - >-
-      An invalidation may precede the keyspace messages of the same change, where Valkey sends it
-      after them.
   CLUSTER COUNTKEYSINSLOT:
     - >-
       On the target of a slot move and on its replicas, the count includes the keys that have

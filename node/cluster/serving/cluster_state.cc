@@ -201,7 +201,8 @@ void ClusterState::FindDownReason() {
   } else if (config.cluster_require_full_coverage) {
     const int assigned = map().assigned_slots();
     if (assigned != slots::kSlotCount) {
-      down_reason_ = StrCat(slots::kSlotCount - assigned, " slots are not assigned");
+      const int missing = slots::kSlotCount - assigned;
+      down_reason_ = StrCat(missing, missing == 1 ? " slot is" : " slots are", " not assigned");
       return FinishRefresh();
     }
     for (const slots::ShardInfo& shard : map().data().shards) {

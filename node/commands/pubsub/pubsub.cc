@@ -28,14 +28,7 @@ void HoldConfirmation(CommandContext& ctx, uint64_t begin, bool has_new_name) {
     if (has_new_name) announcement = CallIfAwaitable(ctx, Topic::kDelivered, {});
     return HoldReplyUntilAnswered(ctx, begin, announcement);
   }
-  if (announcement == 0 || !MayAwaitNodes(ctx)) return;
-  BlockedClients& blocked = ctx.engine().blocked;
-  const BlockedClients::Ticket wait =
-      blocked.Block(ctx.client(), ctx.now_ms() + kConfirmationWaitMillis, [](Client&) {});
-  ctx.client().withheld_from = begin;
-  ctx.engine().all_nodes->Await(announcement, [&blocked, wait](const AllNodes::Answers&) {
-    blocked.Complete(wait, [](Client&) {});
-  });
+  HoldReplyAtMost(ctx, begin, announcement, kConfirmationWaitMillis);
 }
 
 void SubscribeTo(CommandContext& ctx, Args names, ChannelKind kind) {
