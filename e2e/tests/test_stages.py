@@ -23,6 +23,8 @@ FAKES = {
         echo "$SLOTMESH_OUTSIDE_FILES" >outside
         case $* in
           info*) echo ordinary ;;
+          *_symlinks=ignore*) ;;
+          *--config=alone*) ln -sfn alone bazel-bin ;;
           *--config=sanitize*) ln -sfn sanitized bazel-bin ;;
           *) ln -sfn ordinary bazel-bin ;;
         esac""",
@@ -108,27 +110,31 @@ class StagesTest(Checkout):
         self.assertEqual(self.calls("filters=(.*)"), ["lint //..."])
         self.assertRegex(self.output, r"faults +1 min  1 s\n +lint +\d+ min.*\n +total ")
 
-    def test_nightly_runs_all_stages_and_compiles_alone_without_sanitizers(self):
+    def test_nightly_runs_all_stages_and_compiles_each_source_alone(self):
         self.assertEqual(self.run_script("test --nightly")[0], 0)
         first, *upgrades, sanitize, platforms, soak = self.e2e_runs()
         self.assertEqual(first, "--nightly --stage=core --stage=faults --stage=deploy")
         self.assertEqual(sanitize, "--nightly --stage=core --sanitized")
         self.assertEqual(platforms, "--nightly --stage=platforms")
         self.assertEqual(soak, "--nightly --stage=soak")
-        self.assertEqual(self.read("tested").split()[-3:], ["sanitized", "ordinary", "ordinary"])
+        self.assertEqual(self.read("tested").split(),
+                         ["ordinary"] * (1 + len(upgrades)) + ["sanitized", "ordinary", "ordinary"])
         self.assertTrue(upgrades)
         self.assertEqual(self.calls(r"--stage=upgrade --old-node-binary /releases/(\w+)"),
                          self.calls(r"build_release (\w+)"))
-        *calls, for_platforms, for_soak = self.calls("bazel (?:test|build) .*")
-        for call in calls:
-            self.assertNotEqual("=alone" in call, "=sanitize" in call, call)
-        self.assertNotRegex(for_platforms + for_soak, "=alone|=sanitize")
+        self.assertEqual(len(self.calls(r"bazel build .*=alone .* //\.\.\.")), 1)
 
     def test_nightly_runs_stage_by_stage(self):
         for words in ("--nightly --stage faults", "--stage faults --nightly"):
             self.assertEqual(self.run_script(f"test {words}"), (0, "1 passed, 0 failed"))
             self.assertEqual(self.e2e_runs(), ["--nightly --stage=faults"])
-            self.assertTrue(self.calls("bazel build .*=alone"))
+            self.assertEqual(self.calls("=alone"), [])
+
+    def test_only_the_nightly_lint_compiles_each_source_alone(self):
+        for words, builds in (("--nightly --stage lint", 1), ("--stage lint", 0)):
+            self.assertEqual(self.run_script(f"test {words}")[0], 0)
+            self.assertEqual(len(self.calls("=alone")), builds)
+            self.assertEqual(os.readlink(self.root / "bazel-bin"), "ordinary")
 
     def test_soak_runs_last_and_needs_only_the_packages_of_core(self):
         self.assertEqual(self.run_script("test --stage soak core"), (0, "102 passed, 0 failed"))
@@ -151,8 +157,8 @@ class StagesTest(Checkout):
 
     def test_any_step_that_fails_makes_the_run_fail(self):
         for step in ("=-lint //", "=lint", "-python", "count_tests", "build.*keep_going",
-                     "build.*alone //node", "build.*sanitize", "lint --summary", "build_release",
-                     "=faults", "=upgrade", "--sanitized", "=platforms", "=soak"):
+                     "build //node", "build.*alone", "build.*sanitize", "lint --summary",
+                     "build_release", "=faults", "=upgrade", "--sanitized", "=platforms", "=soak"):
             with self.subTest(step):
                 code, last = self.run_script("test --nightly", FAILING=step)
                 self.assertEqual(code, 1)
