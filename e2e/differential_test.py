@@ -127,6 +127,13 @@ class PlayerTest(unittest.TestCase):
     def test_a_lost_connection_is_a_difference_even_on_both_sides(self):
         self.assertIsNotNone(self.play("GET a", (b"?closed", b"?closed")))
 
+    def test_both_servers_must_close_a_connection_that_deletes_its_own_user(self):
+        for user, ours, agrees in (("a", b"?closed", True), ("b", b"?closed", False),
+                                   ("a", raw("+PONG"), False)):
+            found = self.play(f"AUTH a word; ACL DELUSER {user}; PING", 2 * (raw("+OK"),),
+                              2 * (raw(":1"),), (b"?closed", ours))
+            self.assertEqual(found is None, agrees, (user, ours))
+
     def test_an_expiry_explains_only_data_of_a_short_lived_key(self):
         for text, ours, explained in (
             ("SET a v PX 5; GET a", raw("nil"), True),

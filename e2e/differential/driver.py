@@ -8,7 +8,7 @@ import time
 from differential import races, server
 from differential.commands import MODULE_FAMILIES, Generator
 from differential.compare import comparable_events
-from differential.pair import LOST, exchange
+from differential.pair import CLOSED, LOST, exchange
 from differential.replies import elements, head
 from differential.rules import Call
 from differential.shrink import smallest, with_fewer_words
@@ -110,6 +110,8 @@ class Player:
         seconds, previous = self._seconds(), b""
         for command, theirs, ours in _results(commands, replies):
             what = b" ".join(_title(command))
+            if theirs == ours == CLOSED and self._has_deleted_own_user():
+                return None, False
             is_lost = LOST in (theirs[:1], ours[:1])
             if is_lost and not self._exceptions.ends(command, theirs, ours):
                 return Difference(what, theirs, ours), False
@@ -126,6 +128,13 @@ class Player:
             else:
                 self._succeeded.append(command)
         return None, True
+
+    def _has_deleted_own_user(self) -> bool:
+        logins = [one[1] for one in self._succeeded if _title(one) == [b"AUTH"] and len(one) == 3]
+        if not logins:
+            return False
+        last = self._succeeded[-1]
+        return _title(last) == [b"ACL", b"DELUSER"] and logins[-1] in last[2:]
 
     def _seconds(self):
         return time.monotonic() - self._start + _CLOCK_SECONDS

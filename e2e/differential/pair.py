@@ -5,6 +5,7 @@ from harness.waits import SLOWNESS, wait_until
 
 BATCH = 50
 LOST = b"?"  # Starts what stands in place of a reply that did not come.
+CLOSED = LOST + b"closed"
 _DEFAULTS = (b"CONFIG", b"GET", b"*")
 # What a sequence may have left behind, besides what its connections take with them.
 _CLEAN = [
@@ -110,6 +111,6 @@ def _read(connection):
     try:
         return connection.read_raw()
     except ConnectionError:
-        return LOST + b"closed"  # The exception's text names the port, which differs.
+        return CLOSED  # The exception's text names the port, which differs.
     except (OSError, ValueError) as error:
         return LOST + repr(error).encode()

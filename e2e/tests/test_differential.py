@@ -122,6 +122,12 @@ class DifferentialTest(E2eTest):
         steps = [line.split() for line in lines]
         self.assertIsNone(crowd.Crowd(self.pair, self.exceptions).play(steps))
 
+    def test_msetex_stores_keys_whose_deadline_has_passed(self):
+        lines = (b"MULTI", b"MSETEX 1 a v PXAT 1000", b"DBSIZE", b"GET a", b"DBSIZE", b"EXEC")
+        self.pair.clean()
+        replies = self.pair.ask([line.split() for line in lines])
+        self.assertEqual([one[-1] for one in replies], 2 * [[1, 1, None, 0]])
+
     def test_command_info_differs_only_where_listed(self):
         theirs, ours = (dict(command_facts(node.call("COMMAND"))) for node in self.pair.nodes)
         differing = {key for key in theirs.keys() & ours.keys() if theirs[key] != ours[key]}
