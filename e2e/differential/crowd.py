@@ -6,6 +6,7 @@ happens does not depend on how fast anybody is.
 
 import random
 import time
+from collections.abc import Container
 
 from differential.driver import Difference, show
 from differential.rules import Call
@@ -20,7 +21,7 @@ _SETTLED = 3
 _HANGS_SECONDS = 20
 _HANGS_AGAIN_SECONDS = 1
 _SHRINK_SECONDS = 60
-_KEYS = (b"q1", b"q2", b"q3")
+KEYS = (b"q1", b"q2", b"q3")
 _CHANNELS = (b"c1", b"c2", b"__keyevent@0__:lpush", b"__keyspace@0__:q1")
 _NOT_FOR_LONG = (b"0.01", b"0.05")
 _ANEW = b"redis.call('del', KEYS[1]) return redis.call('rpush', KEYS[1], 1, 2)"
@@ -35,15 +36,15 @@ def _timeout(chance):
 
 
 def _waiting(chance):
-    keys, timeout = _some(chance, _KEYS, 1, 3), _timeout(chance)
+    keys, timeout = _some(chance, KEYS, 1, 3), _timeout(chance)
     count = str(len(keys)).encode()
     block = chance.choice((b"0", b"0", b"10", b"-1"))
     ids = [chance.choice((b"$", b"0", b"5-1")) for _ in keys]
     return chance.choice([
         [b"BLPOP", *keys, timeout], [b"BRPOP", *keys, timeout],
         [b"BZPOPMIN", *keys, timeout], [b"BZPOPMAX", *keys, timeout],
-        [b"BLMOVE", *_some(chance, _KEYS, 2, 2), b"LEFT", b"RIGHT", timeout],
-        [b"BRPOPLPUSH", *_some(chance, _KEYS, 2, 2), timeout],
+        [b"BLMOVE", *_some(chance, KEYS, 2, 2), b"LEFT", b"RIGHT", timeout],
+        [b"BRPOPLPUSH", *_some(chance, KEYS, 2, 2), timeout],
         [b"BLMPOP", timeout, count, *keys, b"LEFT", b"COUNT", b"2"],
         [b"BZMPOP", timeout, count, *keys, b"MIN"],
         [b"XREAD", b"BLOCK", block, b"STREAMS", *keys, *ids],
@@ -52,7 +53,7 @@ def _waiting(chance):
 
 
 def _changing(chance):
-    key, other = _some(chance, _KEYS, 2, 2)
+    key, other = _some(chance, KEYS, 2, 2)
     number = b"%d-*" % chance.randint(1, 40)
     return chance.choice([
         [b"LPUSH", key, *_some(chance, (b"a", b"b", b"c"), 1, 3)], [b"RPUSH", key, b"a"],
@@ -88,7 +89,7 @@ def _about_clients(chance):
         [b"CLIENT", b"TRACKING", b"ON", b"NOLOOP"], [b"CLIENT", b"TRACKING", b"ON", b"OPTIN"],
         [b"CLIENT", b"TRACKING", b"ON", b"BCAST", b"PREFIX", b"q"], [b"CLIENT", b"CACHING", b"YES"],
         [b"CLIENT", b"TRACKING", b"ON", b"REDIRECT", other], [b"CLIENT", b"TRACKINGINFO"],
-        [b"MULTI"], [b"EXEC"], [b"DISCARD"], [b"WATCH", chance.choice(_KEYS)],
+        [b"MULTI"], [b"EXEC"], [b"DISCARD"], [b"WATCH", chance.choice(KEYS)],
     ])
 
 
@@ -150,11 +151,14 @@ class _Side:
 class Crowd:
     """Plays steps to a differential.pair.Pair.
 
-    `omits` selects steps to leave out. `comparable` rewrites the list of what a client has heard.
+    `omits` selects steps to leave out, and `never_queued` names the commands to leave out after
+    MULTI. `comparable` rewrites the list of what a client has heard.
     """
 
-    def __init__(self, pair, exceptions, omits=lambda step: False, comparable=list):
+    def __init__(self, pair, exceptions, omits=lambda step: False, comparable=list,
+                 never_queued: Container[bytes] = ()):
         self._omits = omits
+        self._never_queued = never_queued
         self._comparable = comparable
         self._pair = pair
         self._exceptions = exceptions
@@ -163,13 +167,15 @@ class Crowd:
         """The first Difference, None if there is none."""
         self._pair.clean([(b"notify-keyspace-events", b"KEA")])
         sides = [_Side(node) for node in self._pair.nodes]
-        waiting, gone = set(), set()
+        waiting, queuing, gone = set(), set(), set()
         try:
             for client, *command in sequence:
                 at = int(client)
                 if at in waiting or at in gone or self._exceptions.skips(command):
                     continue
                 if self._omits([client, *command]):
+                    continue
+                if at in queuing and command[0] in self._never_queued:
                     continue
                 for side in sides:
                     side.forget()
@@ -178,6 +184,10 @@ class Crowd:
                 if difference:
                     return None if self._ends(sides, at, command, waiting) else difference
                 heard = sides[0].heard
+                if command == [b"MULTI"] and b"+OK\r\n" in heard[at]:
+                    queuing.add(at)
+                elif command[0] in (b"EXEC", b"DISCARD", b"RESET"):
+                    queuing.discard(at)
                 if not _replies(self._comparable(heard[at])) and _may_wait(command):
                     waiting.add(at)
                 waiting -= {number for number, one in enumerate(heard) if _replies(one)}

@@ -23,6 +23,10 @@ CROWDS = rounds(10, nightly=1000)
 # The manual states that a full owner refuses EXEC instead of each queued command.
 RELAYED_WAYS = [way for way in WAYS if b"maxmemory" not in way.directives]
 OWN_WAYS = [way for way in WAYS if way.name in ("RESP3", "transactions")]
+# The manual states that a transaction with data cannot change its connection, and that it counts
+# only one node's subscribers.
+NEVER_QUEUED = (b"CLIENT", b"SUBSCRIBE", b"PSUBSCRIBE", b"SSUBSCRIBE", b"UNSUBSCRIBE",
+                b"PUNSUBSCRIBE", b"SUNSUBSCRIBE", b"PUBLISH", b"SPUBLISH", b"PUBSUB")
 
 
 def by_kind(heard):
@@ -41,10 +45,16 @@ def lacks_reply(step):
 
 
 def notices_owner(step):
-    """The manual says what a new owner means for tracking, WATCH and the order of waiters."""
+    """The manual says what a new owner means for tracking, WATCH and the order of waiters.
+
+    A new owner also checks each waiter's keys anew, where Valkey follows events: it misses a list
+    that SORT stores, and a new empty stream ends an XREAD whose other key has another type.
+    """
     client, name, *words = step
     waits = name[:1] == b"B" or b"BLOCK" in words
-    return name in (b"CLIENT", b"WATCH", b"XREADGROUP") or (waits and client != b"0")
+    if name == b"XREAD" and len({word for word in words if word in crowd.KEYS}) > 1:
+        return True
+    return name in (b"CLIENT", b"WATCH", b"XREADGROUP", b"SORT") or (waits and client != b"0")
 
 
 class WithinOneDatabase:
@@ -100,7 +110,8 @@ class RelayedPairTest(SinglePortTest):
         return tester
 
     def compare_crowds(self, omits, seed="1"):
-        reports = crowd.Crowd(self.pair, self.exceptions, omits, by_kind).run(seed, CROWDS)
+        clients = crowd.Crowd(self.pair, self.exceptions, omits, by_kind, NEVER_QUEUED)
+        reports = clients.run(seed, CROWDS)
         self.assertFalse(reports, "\n\n".join(reports.values()))
 
 
