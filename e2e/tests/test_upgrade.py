@@ -115,6 +115,7 @@ class UpgradeTest(E2eTest):
         new, second, last = cluster.nodes
         if last.call("COMMAND", "INFO", "json.set") != [None]:
             self.skipTest("the release has JSON")
+        old_shares = bool(last.call("CONFIG", "GET", "cluster-wide-changes"))
         key = tag_of_each_slot()[cluster.slots_of(new)[0]]
         write = ("JSON.SET", key, "$", 1)
         create = ("FT.CREATE", "index", "SCHEMA", "kind", "TAG")
@@ -130,10 +131,14 @@ class UpgradeTest(E2eTest):
         self.assertTrue(refuses("EVAL", "return redis.call('BF.ADD', KEYS[1], 1)", 1, key))
         self.restart(last, self.settings.node_binary)
         wait_until(lambda: new.call(*write), SECONDS, "the write is accepted")
-        new.call(*create)
+        wait_until(lambda: new.call(*create), SECONDS, "the leader has noticed the upgrade too")
+        if not old_shares:  # The manual's steps down to a release that cannot read this ledger.
+            new.call("FT.DROPINDEX", "index")
+            cluster.slotmesh("config", "clear", "--yes")
         self.restart(last, self.settings.old_node_binary)
         wait_until(lambda: refuses(*write), SECONDS, "the write is refused again")
-        new.call("FT.DROPINDEX", "index")
+        if old_shares:
+            new.call("FT.DROPINDEX", "index")
         self.assertTrue(refuses("RESTORE", key, 0, new.call("DUMP", key), "REPLACE"))
         self.assertEqual(new.call("JSON.GET", key), b"1")
         new.call("CONFIG", "SET", "cluster-require-full-coverage", "no")
