@@ -14,6 +14,7 @@ import math
 import os
 import re
 import time
+from collections.abc import Container
 from concurrent.futures import ThreadPoolExecutor
 
 from harness.resp import RespError
@@ -58,10 +59,12 @@ class Trial:
         self._violations: list[str] = []
         self._async_owed: set[str] = set()
         self._excused: set[str] = set()
+        self._before_snapshot: set[str] = set()
 
     def run(self) -> list[str]:
         bed = self._bed
         bed.form()
+        self._before_snapshot = self._written_until(time.monotonic())
         self._injector.snapshot(self._scenario.struck_by(Mishap.COPIED, Mishap.ROLLED_BACK))
         self._async_owed = self._written_until(bed.await_replicated())
         begin = time.monotonic()
@@ -92,7 +95,7 @@ class Trial:
             self._injector.strike(fault)
             erases = isinstance(fault, NodeFault) and fault.mishap == Mishap.ROLLED_BACK
             if erases and not self._promise:  # The other fault may have left only that copy.
-                self._excused |= self._unheld_keys()
+                self._excused |= self._unheld_keys(rolled_back=fault.members)
 
     def _watch(self, until: float) -> None:
         """Asks every member as soon as a shard has failed for long enough, and again at the end."""
@@ -191,18 +194,20 @@ class Trial:
     def _written_until(self, end: float) -> set[str]:
         return {key for writer in self._bed.writers for key in writer.history.keys_until(end)}
 
-    def _unheld_keys(self) -> set[str]:
+    def _unheld_keys(self, rolled_back: Container[Member] = ()) -> set[str]:
         """The written keys that no running member holds.
 
-        A member that is too busy to list its keys holds those that it has acknowledged.
+        A member that is too busy to list its keys holds those that it has acknowledged. If it has
+        just been `rolled_back`, it holds only those from before its snapshot.
         """
         unheld = self._written_until(time.monotonic())
-        for node in self._bed.running().values():
+        for member, node in self._bed.running().items():
             try:
                 unheld -= keys_on(node, timeout=2)
             except (OSError, RespError):
                 writes = (write for one in self._bed.writers for write in one.history.writes)
-                unheld -= {write.key for write in writes if write.address == node.address}
+                held = {write.key for write in writes if write.address == node.address}
+                unheld -= held & self._before_snapshot if member in rolled_back else held
         return unheld
 
     def _owe_served_writes(self, begin: float) -> None:
