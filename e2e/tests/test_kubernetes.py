@@ -74,6 +74,9 @@ class KubernetesTest(KubernetesSuite):
         self.shared.held.clear()
         self.assertEqual(self.follow_page("Connecting").splitlines()[-1], mesh.password)
         mesh.settle(SIZE)
+        check = re.search(r"`(.*)` prints:", page.sections()["Installing"])[1]
+        self.assertIn(page.blocks("text")["Installing"][0].strip(),
+                      self.cluster.shell(check).splitlines())
         nodes = {pod.node for pod in mesh.pods().values()}
         self.assertEqual(sorted(map(zone_of, nodes)), sorted(2 * ZONES))
         with mesh.under_traffic(planned=True):
