@@ -7,6 +7,9 @@ directives:
     - >-
       On a busy machine, TLS handshakes between members can cause elections if the timeout is as
       short as 500 ms.
+    - >-
+      A shorter timeout needs more CPU for heartbeats. At 1500 ms, 14 nodes that share a fraction
+      of a core can take each other for failed, and never form a cluster.
   cluster-voters:
     - >-
       The value on the ledger's leader decides. With 3, three shards survive exactly what Valkey's
