@@ -36,6 +36,10 @@ class TrackingTest : public testing::Test {
     messages_.Forget(b_);
   }
   void Read(Client& client, std::string_view key) { tracking_.Remember(client, {key}); }
+  void EndRequest() {
+    messages_.pushes.End();
+    tracking_.SendDeferred();
+  }
 
   ClientTable clients_;
   Messages messages_{clients_};
@@ -61,12 +65,24 @@ TEST_F(TrackingTest, WithNoLoopOnesOwnChangesAreNotToldButExpiryIs) {
   Read(a_, "a");
   messages_.pushes.Begin(a_);
   tracking_.OnTouched("a");
-  messages_.pushes.End();
+  EndRequest();
   EXPECT_EQ(TakeOutput(a_), "");
   Read(a_, "a");
   messages_.pushes.Begin(a_);
   tracking_.OnRemoved("a");
-  messages_.pushes.End();
+  EndRequest();
+  EXPECT_EQ(TakeOutput(a_), kGoneA);
+}
+
+TEST_F(TrackingTest, AClientThatStopsTrackingStillGetsItsDeferredInvalidation) {
+  ASSERT_TRUE(tracking_.Enable(a_, {}).ok());
+  Read(a_, "a");
+  messages_.pushes.Begin(a_);
+  tracking_.OnTouched("a");
+  EXPECT_TRUE(tracking_.has_deferred());
+  tracking_.Disable(a_);
+  EXPECT_FALSE(tracking_.has_deferred());
+  EndRequest();
   EXPECT_EQ(TakeOutput(a_), kGoneA);
 }
 
@@ -79,7 +95,7 @@ TEST_F(TrackingTest, BroadcastsAreGatheredByPrefix) {
   tracking_.OnTouched("a");
   messages_.pushes.Begin(b_);
   tracking_.OnTouched("x");
-  messages_.pushes.End();
+  EndRequest();
   EXPECT_EQ(woken, 1);
   EXPECT_EQ(TakeOutput(a_), "");
   tracking_.SendWaiting();
