@@ -31,6 +31,16 @@ class AofTest(FilesTest):
         self.assertEqual(back.call("DEBUG", "LOADAOF"), "OK")
         self.assertEqual(self.digest(back), digest)
 
+    def test_an_idle_node_frees_its_buffer(self):
+        node = self.node("idle")
+        node.start()
+        node.call("SET", "large", "x" * 500_000)
+        wait_until(lambda: int(node.info("memory")["mem_aof_buffer"]) < 1000, 5, "it is free")
+        node.call("APPEND", "large", "x")
+        node.stop()
+        node.start()
+        self.assertEqual(node.call("STRLEN", "large"), 500_001)
+
     def test_loading_adds_nothing_to_the_logs_or_the_count_of_commands(self) -> None:
         node = self.node("logs", {"slowlog-log-slower-than": 0, "slowlog-max-len": 10_000,
                                   "latency-monitor-threshold": 1})

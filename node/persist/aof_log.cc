@@ -17,6 +17,8 @@ constexpr int64_t kPutOffMillis = 2000;
 // What the file says is summed up in pieces of that many bytes, or when so much time has passed.
 constexpr uint64_t kAofSumBytes = 64 << 10;
 constexpr int64_t kSumMillis = 1000;
+// The log frees its empty buffer once no piece has begun for this long. Steady writes reuse it.
+constexpr int64_t kIdleMillis = 3 * kSumMillis;
 
 }  // namespace
 
@@ -186,7 +188,8 @@ bool AofLog::SyncAhead() {
 bool AofLog::Flush(int64_t now_ms) {
   if (file_ == nullptr) return true;
   if (!spoilt_) WriteAndSync(now_ms);
-  if (spoilt_) buffer_.Clear();
+  const bool is_idle = buffer_.empty() && now_ms - summed_since_ms_ >= kIdleMillis;
+  if (spoilt_ || is_idle) buffer_.Clear();
   const bool kept = !spoilt_ && buffer_.empty() && !unsynced_;
   return kept || policy() != Fsync::kAlways;
 }
