@@ -125,8 +125,10 @@ class DifferentialTest(E2eTest):
     def test_msetex_stores_keys_whose_deadline_has_passed(self):
         lines = (b"MULTI", b"MSETEX 1 a v PXAT 1000", b"DBSIZE", b"GET a", b"DBSIZE", b"EXEC")
         self.pair.clean()
-        replies = self.pair.ask([line.split() for line in lines])
-        self.assertEqual([one[-1] for one in replies], 2 * [[1, 1, None, 0]])
+        for node in self.pair.nodes:
+            with node.connect() as connection:
+                replies = connection.pipeline([line.split() for line in lines])
+            self.assertEqual(replies[-1], [1, 1, None, 0])
 
     def test_command_info_differs_only_where_listed(self):
         theirs, ours = (dict(command_facts(node.call("COMMAND"))) for node in self.pair.nodes)
