@@ -8,7 +8,7 @@ _FILTERS = [
     [b"NAME", b"n1"], [b"NAME", b"nope"], [b"IDLE", b"1000000"], [b"IDLE", b"x"], [b"FLAGS", b"N"],
     [b"FLAGS", b"b"], [b"FLAGS", b"?"], [b"DB", b"0"], [b"DB", b"99"], [b"DB", b"x"],
     [b"IP", b"1.2.3.4"], [b"LIB-NAME", b"x"], [b"LIB-VER", b"1"], [b"CAPA", b"r"],
-    [b"NOT-NAME", b"n1"], [b"NOT-TYPE", b"normal"], [b"NOT-ID", b"5"], [b"NOT-DB", b"0"],
+    [b"NOT-NAME", b"n1"], [b"NOT-TYPE", b"normal"], [b"NOT-ID", b"999999"], [b"NOT-DB", b"0"],
     [b"NOT-IP", b"127.0.0.1"], [b"NOT-FLAGS", b"N"], [b"NOT-USER", b"default"],
     [b"NOT-LIB-NAME", b"x"], [b"NOT-ADDR", b"1.2.3.4:5"], [b"NOT-CAPA", b"r"],
 ]
