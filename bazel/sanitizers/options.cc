@@ -17,8 +17,10 @@ const char* __asan_default_options() {
 const char* __ubsan_default_options() { return "abort_on_error=1:print_stacktrace=1"; }
 
 // gRPC's resolver loses a few bytes in c-ares when it looks up a host name, and so does glibc when
-// it searches LOCPATH.
-const char* __lsan_default_suppressions() { return "leak:libcares.so\nleak:argz_add_sep"; }
+// it searches LOCPATH. TypeTable::Forget leaves the types of a refused module to that module.
+const char* __lsan_default_suppressions() {
+  return "leak:libcares.so\nleak:argz_add_sep\nleak:TypeTable::Add";
+}
 
 const char* __lsan_default_options() { return "print_suppressions=0"; }
 
