@@ -116,6 +116,17 @@ inline void DeleteEmptied(CommandContext& ctx, const HashedKey& key) {
   });
 }
 
+// Deletes the key without emptying it first, so that a big value is freed in the background.
+// Subscribers get `event` and then "del", as if the elements had been removed.
+inline void RemoveAllElements(CommandContext& ctx, const HashedKey& key, NotifyFlag kind,
+                              std::string_view event) {
+  ctx.engine().messages.tracking.InvalidateAfter([&] {
+    ctx.db().Delete(key, ctx.now_ms());
+    ctx.Notify(kind, event, key.bytes);
+    ctx.Notify(kNotifyGeneric, "del", key.bytes);
+  });
+}
+
 // Sets the key to the string, whether it is there (`ref`, which stays up to date) or not.
 inline void PutString(CommandContext& ctx, EntryRef& ref, const HashedKey& key,
                       std::string_view value, const Database::SetOptions& options) {

@@ -88,7 +88,7 @@ void LTrim(CommandContext& ctx, Args args) {
   ctx.reply().Ok();
   if (begin > end) {
     ctx.MarkChanged(size);
-    return DropList(ctx, key, "ltrim");
+    return RemoveAllElements(ctx, key, kNotifyList, "ltrim");
   }
   const TypeSettings& settings = ctx.engine().type_settings;
   list->Erase(static_cast<uint64_t>(end) + 1, static_cast<uint64_t>(size - 1 - end), settings);

@@ -49,8 +49,6 @@ inline std::string_view PopEvent(ListEnd end) { return end == ListEnd::kHead ? "
 bool CheckElements(CommandContext& ctx, Args elements);
 // `event` happened to the key's list, which lost elements: it settles, or goes if it is empty now.
 void EndShrinking(CommandContext& ctx, const HashedKey& key, List& list, std::string_view event);
-// All elements go at once, and the key with them: a big list is freed in the background.
-void DropList(CommandContext& ctx, const HashedKey& key, std::string_view event);
 
 }  // namespace slotmesh::node
 

@@ -34,7 +34,7 @@ int64_t PopElements(CommandContext& ctx, const HashedKey& key, List& list, ListE
   });
   ctx.MarkChanged(static_cast<int64_t>(count));
   if (count == size) {
-    DropList(ctx, key, PopEvent(end));
+    RemoveAllElements(ctx, key, kNotifyList, PopEvent(end));
   } else {
     list.Erase(backwards ? size - count : 0, count, ctx.engine().type_settings);
     EndShrinking(ctx, key, list, PopEvent(end));

@@ -63,14 +63,6 @@ void EndShrinking(CommandContext& ctx, const HashedKey& key, List& list, std::st
   ctx.db().SignalModified(key);
 }
 
-void DropList(CommandContext& ctx, const HashedKey& key, std::string_view event) {
-  ctx.engine().messages.tracking.InvalidateAfter([&] {
-    ctx.db().Delete(key, ctx.now_ms());
-    ctx.Notify(kNotifyList, event, key.bytes);
-    ctx.Notify(kNotifyGeneric, "del", key.bytes);
-  });
-}
-
 // LPUSH key element [element ...]: how long the list is now.
 void LPush(CommandContext& ctx, Args args) { PushAll(ctx, args, ListEnd::kHead, false); }
 // RPUSH key element [element ...]

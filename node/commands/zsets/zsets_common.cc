@@ -98,11 +98,7 @@ void RemoveRanks(CommandContext& ctx, const HashedKey& key, Zset& zset, RankInte
     zset.Remove(ranks, [](std::string_view, double) {});
     return AfterRemoval(ctx, key, zset, event);
   }
-  ctx.engine().messages.tracking.InvalidateAfter([&] {
-    ctx.db().Delete(key, ctx.now_ms());
-    ctx.Notify(kNotifyZset, event, key.bytes);
-    ctx.Notify(kNotifyGeneric, "del", key.bytes);
-  });
+  RemoveAllElements(ctx, key, kNotifyZset, event);
 }
 
 void StoreZset(CommandContext& ctx, const HashedKey& key, absl::Span<const MemberScore> members,
