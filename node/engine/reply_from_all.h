@@ -8,6 +8,7 @@
 #ifndef SLOTMESH_NODE_ENGINE_REPLY_FROM_ALL_H_
 #define SLOTMESH_NODE_ENGINE_REPLY_FROM_ALL_H_
 
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
@@ -36,11 +37,18 @@ inline AllNodes::Ticket CallIfAwaitable(CommandContext& ctx, Topic topic, Args r
 
 // Calls write(Client&, const AllNodes::Answers&), unless the client leaves first. That call may
 // come after the handler has returned, so `write` must own the words that it needs.
+// A wait with a `deadline_ms` (wall time) also ends then, or by CLIENT UNBLOCK, without answers.
 template <typename Write>
-void ReplyWhenAnswered(CommandContext& ctx, AllNodes::Ticket ticket, Write write) {
+void ReplyWhenAnswered(CommandContext& ctx, AllNodes::Ticket ticket, Write write,
+                       int64_t deadline_ms = BlockedClients::kNoDeadline) {
   if (ticket == 0 || !MayAwaitNodes(ctx)) return write(ctx.client(), AllNodes::Answers());
+  BlockedClients::WriteReply on_timeout;
+  if (deadline_ms != BlockedClients::kNoDeadline) {
+    on_timeout = [write](Client& client) { write(client, AllNodes::Answers()); };
+  }
   BlockedClients& blocked = ctx.engine().blocked;
-  const BlockedClients::Ticket wait = blocked.Block(ctx.client());
+  const BlockedClients::Ticket wait =
+      blocked.Block(ctx.client(), deadline_ms, std::move(on_timeout));
   ctx.engine().all_nodes->Await(
       ticket, [&blocked, wait, write = std::move(write)](const AllNodes::Answers& answers) {
         blocked.Complete(wait, [&](Client& client) { write(client, answers); });
@@ -49,26 +57,16 @@ void ReplyWhenAnswered(CommandContext& ctx, AllNodes::Ticket ticket, Write write
 
 // For a handler that has already written its reply, from position `begin` of the output on. The
 // reply, and any message behind it, stays in the client's buffer until the nodes have answered.
-template <typename Then>
-void HoldReplyUntilAnswered(CommandContext& ctx, uint64_t begin, AllNodes::Ticket ticket,
-                            Then then) {
-  ReplyWhenAnswered(ctx, ticket, std::move(then));
+template <std::invocable<Client&, const AllNodes::Answers&> Then>
+void HoldReplyUntilAnswered(CommandContext& ctx, uint64_t begin, AllNodes::Ticket ticket, Then then,
+                            int64_t deadline_ms = BlockedClients::kNoDeadline) {
+  ReplyWhenAnswered(ctx, ticket, std::move(then), deadline_ms);
   if (ctx.client().blocked != 0) ctx.client().withheld_from = begin;
 }
-inline void HoldReplyUntilAnswered(CommandContext& ctx, uint64_t begin, AllNodes::Ticket ticket) {
-  HoldReplyUntilAnswered(ctx, begin, ticket, [](Client&, const AllNodes::Answers&) {});
-}
-// Like HoldReplyUntilAnswered, but sends the reply after `millis` even if answers are missing.
-inline void HoldReplyAtMost(CommandContext& ctx, uint64_t begin, AllNodes::Ticket ticket,
-                            int64_t millis) {
-  if (ticket == 0 || !MayAwaitNodes(ctx)) return;
-  BlockedClients& blocked = ctx.engine().blocked;
-  const BlockedClients::Ticket wait =
-      blocked.Block(ctx.client(), ctx.now_ms() + millis, [](Client&) {});
-  ctx.client().withheld_from = begin;
-  ctx.engine().all_nodes->Await(ticket, [&blocked, wait](const AllNodes::Answers&) {
-    blocked.Complete(wait, [](Client&) {});
-  });
+inline void HoldReplyUntilAnswered(CommandContext& ctx, uint64_t begin, AllNodes::Ticket ticket,
+                                   int64_t deadline_ms = BlockedClients::kNoDeadline) {
+  HoldReplyUntilAnswered(
+      ctx, begin, ticket, [](Client&, const AllNodes::Answers&) {}, deadline_ms);
 }
 
 // Adds up word `index` of all answers. A word that is missing or no count adds nothing.

@@ -28,7 +28,7 @@ void HoldConfirmation(CommandContext& ctx, uint64_t begin, bool has_new_name) {
     if (has_new_name) announcement = CallIfAwaitable(ctx, Topic::kDelivered, {});
     return HoldReplyUntilAnswered(ctx, begin, announcement);
   }
-  HoldReplyAtMost(ctx, begin, announcement, kConfirmationWaitMillis);
+  HoldReplyUntilAnswered(ctx, begin, announcement, ctx.now_ms() + kConfirmationWaitMillis);
 }
 
 void SubscribeTo(CommandContext& ctx, Args names, ChannelKind kind) {
