@@ -20,7 +20,7 @@ constexpr std::string_view kEntryNames[] = {
     "GenerationRaised", "JoinCancelled",      "SlotOpened",      "LibrariesChanged",
     "LogJoined",        "WriteSafetyChanged", "MemberLabelled",  "DatabaseCreated",
     "DatabaseDeleted",  "DatabaseLimited",    "DatabaseDropped", "PortsAnnounced",
-    "SpaceChanged",  // NamespaceChanged. Refusals and the corpus use the former name.
+    "SpaceChanged",  // NamespaceChanged. The corpus uses the former name.
     "ConfigChanged",    "ModuleRequired",     "ModulesReported",
 };
 static_assert(std::size(kEntryNames) == std::variant_size_v<Change>);

@@ -115,10 +115,9 @@ void Ledger::Impl::Lead(absl::Time now, const std::string& bytes, const NodeId& 
     if (awaits_member_) return;
     ApplyResult refused{.refusal = Refusal::kInvalid,
                         .sequence = state_.view().map.version.sequence};
-    refused.message = absl::StrCat(
+    refused.message =
         "a member of the cluster is down, or runs an older version of slotmesh, which does not "
-        "know ",
-        std::string(ChangeName(entry->change)), ": start and upgrade all members first");
+        "support this change: start and upgrade all members first";
     return Answer(entry->proposal, refused, out);
   }
   if (WaitsForVote(now, entry->change)) return;
