@@ -125,6 +125,19 @@ class SinglePortDifferentialTest(RelayedPairTest):
     def test_several_clients_wait_and_publish(self):
         self.compare_crowds(lacks_reply)
 
+    def test_a_transaction_without_data_may_change_its_connection_and_publish(self):
+        clients = crowd.Crowd(self.pair, self.exceptions, comparable=by_kind)
+        before = ("1 SUBSCRIBE c1", "3 SSUBSCRIBE c1")
+        after = ("2 PUBLISH c1 x", "2 SPUBLISH c1 x", "2 PUBSUB NUMPAT")
+        commands = ("CLIENT TRACKING ON", "CLIENT SETNAME a", "CLIENT UNBLOCK <1>", "SUBSCRIBE c1",
+                    "PSUBSCRIBE c*", "SSUBSCRIBE c1", "UNSUBSCRIBE", "PUNSUBSCRIBE", "SUNSUBSCRIBE",
+                    "PUBLISH c1 y", "SPUBLISH c1 y", "PUBSUB NUMSUB c1")
+        for command in commands:
+            for client in (0, 3):  # RESP2 and RESP3
+                own = ("MULTI", command, "EXEC", "CLIENT TRACKINGINFO", "CLIENT GETNAME")
+                steps = (*before, *(f"{client} {one}" for one in own), *after)
+                self.assertIsNone(clients.play([step.encode().split() for step in steps]), steps)
+
 
 class Mover(threading.Thread):
     """Moves database 0 between the first two shards, and swaps the roles of its shard each time."""
