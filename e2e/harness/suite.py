@@ -108,7 +108,8 @@ def expand_cases(cls):
             continue
         delattr(cls, name)
         for parameter in parameters:
-            setattr(cls, f"{name}_{parameter}", _bind(function, parameter))
+            # Dots separate a test's module, class and method.
+            setattr(cls, f"{name}_{parameter}".replace(".", "_"), _bind(function, parameter))
     return cls
 
 
