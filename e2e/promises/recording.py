@@ -263,6 +263,17 @@ def _fill(cluster: Cluster, folder: str) -> dict[str, typing.Any]:
     }
 
 
+def _stop(cluster: Cluster) -> None:
+    """Keeps the replica from taking over, both now and when the files are opened."""
+    first, second, replica = cluster.nodes
+    replica.stop()
+    # The replica's last offset may count pings and backup marks that the primary's file lacks.
+    # This write puts the primary ahead, and changes no value.
+    _write_whole(first, _PLAIN, {"in base": [["PEXPIREAT", _FAR]]})
+    second.stop()
+    first.stop()
+
+
 def record(settings: Settings, folder: str, name: str) -> str:
     """Runs the programs of `settings` in `folder`, and returns the stored cluster's path."""
     cluster = Cluster.of(settings, stored.nodes_in(settings, folder))
@@ -271,9 +282,7 @@ def record(settings: Settings, folder: str, name: str) -> str:
         found = _fill(cluster, folder)
         for node in cluster.nodes:
             node.call("SAVE")
-        # The replica stops first, so that it cannot take over from its primary.
-        for node in reversed(cluster.nodes):
-            node.stop()
+        _stop(cluster)
         target = os.path.join(stored.CLUSTERS, name)
         shutil.rmtree(target, ignore_errors=True)
         shutil.copytree(folder, target)
