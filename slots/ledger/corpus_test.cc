@@ -12,6 +12,7 @@
 #include "slots/ledger/map_codec.h"
 #include "slots/ledger/state.h"
 #include "slots/ledger/storage.h"
+#include "slots/ledger/testing/change_name.h"
 #include "slots/ledger/testing/log_disk_sim.h"
 #include "slots/ledger/testing/random_entries.h"
 

@@ -11,20 +11,6 @@ namespace {
 
 constexpr size_t kChecksumBytes = 4;
 
-constexpr std::string_view kEntryNames[] = {
-    "LogCreated",       "MemberJoined",       "MemberUpdated",   "MemberLeft",
-    "ShardCreated",     "ReplicaAssigned",    "SlotsAssigned",   "SlotsUnassigned",
-    "SlotsReassigned",  "MovePlanned",        "MoveCommitted",   "MoveAborted",
-    "PrimaryBooted",    "PrimaryChanged",     "InSyncChanged",   "VotersChanged",
-    "LogSealed",        "LogUnsealed",        "ConfigEpochSet",  "EpochBumped",
-    "GenerationRaised", "JoinCancelled",      "SlotOpened",      "LibrariesChanged",
-    "LogJoined",        "WriteSafetyChanged", "MemberLabelled",  "DatabaseCreated",
-    "DatabaseDeleted",  "DatabaseLimited",    "DatabaseDropped", "PortsAnnounced",
-    "SpaceChanged",  // NamespaceChanged. The corpus uses the former name.
-    "ConfigChanged",    "ModuleRequired",     "ModulesReported",
-};
-static_assert(std::size(kEntryNames) == std::variant_size_v<Change>);
-
 // A LogJoined without libraries. Never used again.
 constexpr uint64_t kRetiredTag = 19;
 
@@ -49,8 +35,6 @@ bool ReadChange(uint64_t tag, slots::Reader& reader, Change& change) {
 }
 
 }  // namespace
-
-std::string_view ChangeName(const Change& change) { return kEntryNames[change.index()]; }
 
 uint32_t SinceProtocol(const Change& change) { return SinceOf(change); }
 

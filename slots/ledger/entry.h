@@ -481,9 +481,6 @@ struct Entry {
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 
-// The kind's name as declared above, e.g. "MoveCommitted".
-std::string_view ChangeName(const Change& change);
-
 // The protocol version from which on the kind is understood.
 uint32_t SinceProtocol(const Change& change);
 

@@ -8,6 +8,7 @@
 #include "slots/encoding.h"
 #include "slots/ledger/map_codec.h"
 #include "slots/ledger/state.h"
+#include "slots/ledger/testing/change_name.h"
 #include "slots/ledger/testing/random_entries.h"
 
 namespace slotmesh::ledger {

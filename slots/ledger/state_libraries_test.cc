@@ -3,6 +3,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "slots/ledger/state.h"
+#include "slots/ledger/testing/change_name.h"
 #include "slots/ledger/testing/random_entries.h"
 #include "slots/ledger/testing/refusal_name.h"
 

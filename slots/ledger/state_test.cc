@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "slots/ledger/testing/change_name.h"
 #include "slots/ledger/testing/random_entries.h"
 #include "slots/ledger/testing/state_fixture.h"
 

@@ -26,5 +26,6 @@ cc_tests(
         ":serving",
         "//node/cluster/migration/testing",
         "//node/commands/hyperloglog",
+        "//slots/ledger:testing",
     ],
 )

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "slots/ledger/testing/change_name.h"
+
 namespace slotmesh::node {
 namespace {
 

@@ -7,6 +7,7 @@
 
 #include "gtest/gtest.h"
 #include "slots/ledger/state.h"
+#include "slots/ledger/testing/change_name.h"
 #include "slots/ledger/testing/random_entries.h"
 #include "slots/ledger/testing/refusal_name.h"
 

@@ -4,6 +4,7 @@
 
 #include "absl/strings/numbers.h"
 #include "slots/base/strings.h"
+#include "slots/ledger/testing/change_name.h"
 
 namespace slotmesh::node {
 namespace {
