@@ -21,9 +21,9 @@ _PYTHON = "/usr/bin/python3"
 _ANSWER_SECONDS = 20
 PROGRESS_SECONDS = 10
 _PAUSE_SECONDS = 0.1  # Between two jobs.
-# A producer that is so many jobs ahead of its worker makes the long pause. It never stops, because
-# those jobs may be lost.
-_AHEAD_MAX = 8
+# A producer makes the long pause while half of its recent jobs wait, as they do if RQ's worker has
+# time for only one of its two queues. It never stops, because those jobs may be lost.
+_RECENT_JOBS = 16
 _LONG_PAUSE_SECONDS = 2
 # Without these options, a worker of Celery 5.2 stops consuming after it reconnects to any Redis.
 _CELERY_ALONE = ("--without-gossip", "--without-heartbeat", "--without-mingle")
@@ -173,9 +173,8 @@ class Application:
                 self._submit()
 
     def _pause(self) -> float:
-        newest = max(self.ran(), default=-1)
-        ahead = sum(number > newest for number in self.acknowledged)
-        return _PAUSE_SECONDS if ahead < _AHEAD_MAX else _LONG_PAUSE_SECONDS
+        waiting = set(self.acknowledged[-_RECENT_JOBS:]) - self.ran()
+        return _PAUSE_SECONDS if len(waiting) < _RECENT_JOBS / 2 else _LONG_PAUSE_SECONDS
 
     def _submit(self) -> int:
         number = self.submitted
