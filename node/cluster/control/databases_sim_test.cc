@@ -39,7 +39,8 @@ TEST_F(DatabasesSim, CreationIsRefusedWhileAMemberIsOlder) {
   options_.old_protocol = ledger::kDatabasesSince - 1;
   Form(3);
   const std::string message(CreateOn(0).message());
-  EXPECT_NE(message.find("upgrade all members first"), std::string::npos) << message;
+  EXPECT_TRUE(message.ends_with("not support this change: start and upgrade all members first"))
+      << message;
   EXPECT_TRUE(ViewOf(0).databases.empty());
 }
 
