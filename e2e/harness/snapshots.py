@@ -25,7 +25,8 @@ def begin_save(node: Node) -> Finished:
     def finished() -> bool:
         info = node.info("persistence")
         assert info["rdb_last_bgsave_status"] == "ok", "the save failed"
-        return info["rdb_saves"] != saves and info["rdb_bgsave_in_progress"] == "0"
+        # rdb_bgsave_in_progress would also count a full sync that the save has overtaken.
+        return info["rdb_saves"] != saves and info["rdb_current_bgsave_time_sec"] == "-1"
 
     return finished
 

@@ -1,11 +1,12 @@
 """A disk that is full: writes stop, nothing that was acknowledged is lost, service resumes."""
 
 import os
+import random
 import unittest
 
 from harness.disks import fill_disk, small_disk
 from harness.resp import RespError
-from harness.snapshots import frozen_full_sync
+from harness.snapshots import begin_save, frozen_full_sync
 from harness.waits import wait_until
 from tests.test_rdb import FilesTest
 
@@ -39,6 +40,22 @@ class FullDiskTest(FilesTest):
             wait_until(lambda: "needs the space" in node.process.log(), 10, "the replica is closed")
         wait_until(lambda: os.statvfs(node.folder).f_bavail * room.f_frsize > 12_000_000, 9, "room")
         write(10)
+
+    def test_a_save_overtakes_a_full_sync_that_cannot_spill(self):
+        # The spill stops at a third of the disk. A save of over half would close the replica.
+        node = self.small_disk("overtaken", {"repl-diskless-sync-delay": 0, "repl-timeout": 3600},
+                               size=300_000_000)
+        node.start()
+        for key in range(1400):
+            node.call("SET", key, random.randbytes(100_000))
+        with frozen_full_sync(node):
+            node.await_field("persistence", "rdb_bgsave_in_progress", "1")
+            wait_until(begin_save(node), 10, "the save has ended")
+            self.assertEqual(node.info("stats")["total_forks"], "1")
+            self.assertEqual(node.info("persistence")["rdb_bgsave_in_progress"], "1")
+        node.kill()
+        node.start()
+        self.assertEqual(node.call("DBSIZE"), 1400)
 
     def write_until_refused(self, node):
         """Numbers that were acknowledged before the first refusal."""

@@ -5,6 +5,9 @@ commands:
       Each element counts 256 bytes extra. Collections that change in quick succession count
       together.
     - >-
+      `rdb_bgsave_in_progress` also counts a full sync, so it stays 1 after a save has overtaken a
+      slow one. `LASTSAVE` and `rdb_saves` change when the file is complete.
+    - >-
       If the system refuses the fork, clients wait while the big value is saved. The snapshot fails
       if its buffers reach eight times their limit.
     - >-
