@@ -18,6 +18,15 @@ bool HasFailed(const ClusterView& view, const NodeId& id) {
   return view.StateOf(id).health == NodeHealth::kFailed;
 }
 
+// A suffix for the advice to start a member. Voters that have missed a recovery can form a second
+// cluster with their old ledger. The map does not record which members they are.
+std::string_view OldLedgerWarning(const ClusterView& view) {
+  const bool recovered = view.map->version().generation > 1;
+  if (!recovered) return "";
+  return " If a voter has been down since the quorum was recovered, first move its ledger folder "
+         "and nodes.conf.map away.";
+}
+
 // True if the replica takes over without an operator (SAFETY 13 and 17).
 bool IsPromotedUnasked(const ClusterView& view, const ShardInfo& shard, const NodeId& replica) {
   return IsOnline(view, replica) && view.StateOf(replica).replication_offset > 0 &&
@@ -63,7 +72,7 @@ void AdviseFailover(const ClusterView& view, const ShardInfo& shard, const NodeI
     const std::string primary = Address(view, shard.primary);
     finding->safe_step =
         HasFailed(view, shard.primary)
-            ? StrCat("Start ", primary, " again.")
+            ? StrCat("Start ", primary, " again.", OldLedgerWarning(view))
             : StrCat("Stop ", primary, ", restore its data files and start it again.");
     finding->advice = StrCat(
         "Its replica ", name, " may lack acknowledged writes, and is not promoted automatically. ",
@@ -85,7 +94,7 @@ void AdviseOnDeadShard(const ClusterView& view, const ShardInfo& shard, Finding*
   const bool counted = view.StateOf(shard.primary).report.has_value();
   finding->state = State::kShardDown;
   finding->cause += ", and no live replica has a copy of its data";
-  finding->safe_step = StrCat("Start ", Addresses(view, down), " again.");
+  finding->safe_step = StrCat("Start ", Addresses(view, down), " again.", OldLedgerWarning(view));
   finding->advice = StrCat("If the data is lost for good, give up ",
                            counted ? StrCat("the ", Counted(KeysOf(view, shard.primary), "key"),
                                             " that it last reported")
@@ -101,8 +110,8 @@ void AdviseOnRestartedPrimary(const ClusterView& view, const ShardInfo& shard, F
                                  [&](const NodeId& id) { return HasFailed(view, id); });
   finding->state = empty ? State::kDataMissing : State::kFailoverPending;
   if (down != shard.replicas.end()) {
-    finding->safe_step =
-        StrCat("Start its replica ", Address(view, *down), ", which may hold a newer copy.");
+    finding->safe_step = StrCat("Start its replica ", Address(view, *down),
+                                ", which may hold a newer copy.", OldLedgerWarning(view));
     finding->advice = "If that replica is lost for good";
     finding->command = Slotmesh(view, "remove-node", *down);
   } else if (!std::ranges::all_of(shard.replicas,
@@ -207,7 +216,9 @@ void CheckLiveness(const ClusterView& view, const NodeState& member, Findings* o
         shard == nullptr || shard->slots.empty()
             ? "It holds no slots, so no key is affected."
             : StrCat("The shard of ", Address(view, shard->primary), " has one copy less.");
-    finding.safe_step = "Start it again with its directory, or repair the network if it runs.";
+    finding.safe_step =
+        StrCat("Start it again with its directory, or repair the network if it runs.",
+               OldLedgerWarning(view));
     finding.advice = "If the node or its disk is lost for good";
     finding.command = Slotmesh(view, "remove-node", member.id);
   }

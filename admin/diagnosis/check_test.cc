@@ -558,6 +558,17 @@ TEST(Check, AnyDamageIsExplainedAndNeverContradictsTheRouter) {
   }
 }
 
+TEST(Check, AdviceToStartAMemberWarnsOfItsLedgerOnlyAfterARecovery) {
+  for (const bool replicas : {false, true}) {
+    TestView test(replicas);
+    test.map.version.generation = 1;
+    test.node(replicas ? 5 : 2).health = NodeHealth::kFailed;
+    EXPECT_THAT(First(test).safe_step, testing::Not(HasSubstr("ledger")));
+    ++test.map.version.generation;
+    EXPECT_THAT(First(test).safe_step, HasSubstr("first move its ledger folder"));
+  }
+}
+
 TEST(CheckLedger, NamesTheShardsThatARecoveryCannotBringBack) {
   TestView test(/*replicas=*/true);
   for (const int number : {2, 3, 5}) test.node(number).health = NodeHealth::kFailed;

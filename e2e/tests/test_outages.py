@@ -152,6 +152,19 @@ class LostMajorityTest(OutageTest):
         self.operator.follow(first, "shard-down")
         self.assert_healthy(lost=tuple(others))
 
+    def test_lost_voters_return_after_a_recovery_without_their_ledger(self):
+        first, *others = self.form(**PERSISTENT)
+        for node in others:
+            node.kill()
+        self.operator.follow(first, "majority-away")
+        advice = self.operator.await_state(first, "shard-down", first=True)["safe_step"]
+        self.assertIn("first move its ledger folder and nodes.conf.map away", advice)
+        for node in others:
+            shutil.rmtree(os.path.join(node.folder, "ledger"))
+            os.remove(os.path.join(node.folder, "nodes.conf.map"))
+            node.start()
+        self.assert_healthy()
+
     def test_address_changed_on_one_node_needs_no_command(self):
         _, second, _ = self.form(**PERSISTENT)
         second.kill()
