@@ -166,10 +166,13 @@ absl::Status Restorer::CheckValue(const SavedKeys::Key& key, const Place& place)
 
 absl::Status Restorer::CheckKeys(KeyBatches::GoOn go_on) {
   KeyBatches lookups(target_.writer(), WriteAction::kLookUp, 0, go_on);
+  bool has_ordinary = false;
+  bool has_whole = false;
   absl::Status status = keys_.ForEach([&](const SavedKeys::Key& key) {
     const std::optional<Place> place = PlaceOf(key);
     ++(place.has_value() ? report_.restored : report_.other_databases);
     if (!place.has_value()) return absl::OkStatus();
+    (key.whole == nullptr ? has_ordinary : has_whole) = true;
     if (absl::Status checked = CheckValue(key, *place); !checked.ok()) return checked;
     absl::Status added = lookups.SwitchTo(place->writer);
     const absl::StatusOr<bool> may_exist = added.ok() ? MayExist(key, *place) : added;
@@ -184,11 +187,16 @@ absl::Status Restorer::CheckKeys(KeyBatches::GoOn go_on) {
   report_.expired = keys_.expired();
   report_.existing = lookups.existing();
   if (!status.ok() || options_.replace || report_.existing == 0) return status;
+  const char* const advice =
+      options_.choice.database.has_value() && has_ordinary && has_whole
+          ? "--database selects both a whole database and the keys of all hash slots. Add --only "
+            "whole or --only ordinary. With --replace alone, both are overwritten."
+          : "Add --replace to overwrite them, or choose other keys with --match.";
   return WithAdvice(absl::FailedPreconditionError(absl::StrCat(
                         "nothing was restored, because ", target_.cluster().name, " has ",
                         report_.existing, " of the ", Counted(report_.restored, "key"),
                         " already, such as ", node::ShownKey(lookups.first_existing()))),
-                    "Add --replace to overwrite them, or choose other keys with --match.");
+                    advice);
 }
 
 absl::Status Restorer::PlanTheRest() {

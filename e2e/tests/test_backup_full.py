@@ -101,6 +101,21 @@ class FullBackupTest(BackupTest):
         self.restore(alone, "--database-user", "shop")
         self.assertEqual(list(contents(alone)), [("db5", b"private")])
 
+    def test_a_whole_database_returns_without_the_hash_slots_of_its_number(self):
+        node, _ = self.form(2, options=QUICK)
+        owner = self.cluster.node_of(self.cluster.owners()[hash_slot("b")])
+        owner.call("SET", "b", "old")
+        self.tool("database", "create", 0)
+        node.call_single("SET", "lost", 1)
+        self.backup("now")
+        owner.call("SET", "b", "new")
+        node.call_single("DEL", "lost")
+        self.assertIn("--only whole", self.restore(node, "--database", 0, code=1)["advice"])
+        ordinary = self.restore(node, "--database", 0, "--only", "ordinary", code=1)
+        self.assertIn("Add --replace", ordinary["advice"])
+        self.restore(node, "--database", 0, "--only", "whole")
+        self.assertEqual((node.call_single("GET", "lost"), owner.call("GET", "b")), (b"1", b"new"))
+
     def test_the_users_of_a_server_return_or_the_report_says_why_not(self):
         node, alone = self.standalone(), self.standalone()
         node.call("ACL", "SETUSER", "shop", "on", ">shop", "~shop:*", "+get")
