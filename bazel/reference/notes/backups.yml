@@ -56,6 +56,9 @@ tool:
       different search index of the same name, and the exit code is still 0.
   backup list:
     - >-
+      The creation of a whole database can leave a gap of a few milliseconds. The moments before and
+      after it are restorable.
+    - >-
       Only this command lists full backups. The console shows the continuous one.
 
 directives:
