@@ -3,6 +3,9 @@
 directives:
   maxmemory:
     - >-
+      The samples of `load-sampling` count against the limit, and eviction does not free them. With
+      short keys, they grow to about 300 KB during the first requests.
+    - >-
       The tool's estimate of evictions ignores later writes, and adds 3 MB of buffers for each
       source. It judges a silent member by its last gossip report. Measuring takes about 1 MB on
       each primary, for which a full cache evicts even in a dry run.
