@@ -77,6 +77,8 @@ def _digits(_row: Row, _call: Call, theirs: bytes, ours: bytes) -> Replies:
     spellings = {(match[1], float(match[2])): match[0] for match in _DOUBLE.finditer(ours)}
 
     def replace(match: re.Match[bytes]) -> bytes:
+        if match[0] in ours:  # A member's name may be another spelling of a score.
+            return match[0]
         other = spellings.get((match[1], float(match[2])), match[0])
         is_long = _SEVENTEEN_DIGITS.match(match[2]) and len(other) <= len(match[0])
         return other if is_long else match[0]
