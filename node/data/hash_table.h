@@ -28,6 +28,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 
 #include "node/data/bit_reverse.h"
 #include "node/data/bucket_array.h"
