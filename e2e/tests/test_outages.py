@@ -155,6 +155,7 @@ class LostMajorityTest(OutageTest):
     def test_lost_voters_return_after_a_recovery_without_their_ledger(self):
         first, *others = self.form(**PERSISTENT)
         for node in others:
+            node.call("CLUSTER", "SAVECONFIG")
             node.kill()
         self.operator.follow(first, "majority-away")
         advice = self.operator.await_state(first, "shard-down", first=True)["safe_step"]
