@@ -9,6 +9,7 @@
 #include "admin/view/ownership_text.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
+#include "slots/database_text.h"
 
 namespace slotmesh::admin {
 
