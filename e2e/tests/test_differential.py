@@ -28,6 +28,7 @@ HIDDEN_FLAGS = {"may_replicate", "protected", "touches_arbitrary_keys"}
 COMMAND_INFO_DIFFERENCES = {
     ("cluster|flushslot", "categories"),  # With @keyspace, stored users' rights would change.
     ("cluster|forget", "arity"),  # It takes ACCEPT-DATA-LOSS.
+    ("cluster|getslotmigrations", "flags"),  # valkey-cli needs its reply while the node loads.
     ("hgetex", "key specs"),  # Valkey lets a user who may only read a key expire its fields.
     ("script|debug", "arity"),  # Without a debugger, it takes no name of an engine.
 }

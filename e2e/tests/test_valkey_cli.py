@@ -115,11 +115,16 @@ class ValkeyCliTest(E2eTest):
         self.await_members(added)
         self.assertEqual(added.call("DBSIZE"), SLOT_COUNT // 4)
         self.assertEqual([row["state"] for row in migrations(added)], ["success"] * 3)
+        # The emptied primary becomes a replica, and loads its copy while valkey-cli still polls it.
+        added.call("CONFIG", "SET", "key-load-delay", 5000,
+                   "loading-process-events-interval-bytes", 1024)
         tool("rebalance", self.address, "--cluster-weight", f"{added.node_id()}=0", ATOMIC)
+        added.await_field("persistence", "loading", "1")
+        self.assertEqual({row["state"] for row in migrations(added)}, {"success"})
+        added.call("CONFIG", "SET", "key-load-delay", 0)
+        added.await_link()  # It refuses CLUSTER RESET while it loads.
         self.await_members(added)
         self.assertEqual(self.cluster.slots_of(added), [])
-        # The emptied primary becomes a replica, and refuses CLUSTER RESET while it loads.
-        added.await_link()
         self.del_node(added)
 
     def test_add_node_adds_a_replica(self):

@@ -25,7 +25,8 @@ commands:
   CLUSTER GETSLOTMIGRATIONS:
     - >-
       The final states are Valkey's. Running states and messages have other words, and replicas list
-      no moves. `repl-timeout` and output buffer limits do not apply to a move.
+      no moves. `repl-timeout` and output buffer limits do not apply to a move. Unlike in Valkey, a
+      node also replies while it loads data.
   CLUSTER INFO:
     - >-
       `cluster_slot_migration_active_trim_running` is always 0, because moved keys leave at once.

@@ -130,7 +130,8 @@ constexpr CommandSpec kSubcommands[] = {
     {.name = "getslotmigrations",
      .handler = &GetSlotMigrations,
      .arity = Arity::Exactly(2),
-     .flags = Flag::kNoAsyncLoading | Flag::kAdmin | Flag::kStale,
+     // valkey-cli polls the source, which loads a full copy once it has given away its last slot.
+     .flags = Flag::kNoAsyncLoading | Flag::kAdmin | Flag::kStale | Flag::kLoading,
      .group = "cluster",
      .since = "9.0.0",
      .summary = "Lists atomic slot moves of this node, under way and ended.",
