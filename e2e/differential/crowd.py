@@ -6,7 +6,7 @@ happens does not depend on how fast anybody is.
 
 import random
 import time
-from collections.abc import Container
+from collections.abc import Container, Iterable
 
 from differential.driver import Difference, show
 from differential.rules import Call
@@ -24,6 +24,9 @@ _SHRINK_SECONDS = 60
 KEYS = (b"q1", b"q2", b"q3")
 _CHANNELS = (b"c1", b"c2", b"__keyevent@0__:lpush", b"__keyspace@0__:q1")
 _NOT_FOR_LONG = (b"0.01", b"0.05")
+# The arguments that name the lists for which a command waits.
+_POPPED_LISTS = {b"BLPOP": slice(1, -1), b"BRPOP": slice(1, -1), b"BLMPOP": slice(3, None),
+                 b"BLMOVE": slice(1, 2), b"BRPOPLPUSH": slice(1, 2)}
 _ANEW = b"redis.call('del', KEYS[1]) return redis.call('rpush', KEYS[1], 1, 2)"
 
 
@@ -167,7 +170,8 @@ class Crowd:
         """The first Difference, None if there is none."""
         self._pair.clean([(b"notify-keyspace-events", b"KEA")])
         sides = [_Side(node) for node in self._pair.nodes]
-        waiting, queuing, gone = set(), set(), set()
+        waiting = {}  # The blocked clients, each with its command.
+        queuing, gone = set(), set()
         try:
             for client, *command in sequence:
                 at = int(client)
@@ -189,8 +193,10 @@ class Crowd:
                 elif command[0] in (b"EXEC", b"DISCARD", b"RESET"):
                     queuing.discard(at)
                 if not _replies(self._comparable(heard[at])) and _may_wait(command):
-                    waiting.add(at)
-                waiting -= {number for number, one in enumerate(heard) if _replies(one)}
+                    waiting[at] = command
+                waiting = {one: words for one, words in waiting.items() if not _replies(heard[one])}
+                if _missed_sorted_list(sides[0], command, waiting.values()):
+                    return None
                 gone |= {number for number, replies in enumerate(heard) if b"closed" in replies}
             return None
         except OSError as error:
@@ -262,6 +268,18 @@ class Crowd:
 def _replies(heard):
     """Without pushes, which also reach a client that still waits."""
     return [one for one in heard if one[:1] != b">"]
+
+
+def _missed_sorted_list(peer: _Side, command: list[bytes], waits: Iterable[list[bytes]]) -> bool:
+    """Whether Valkey still lets a client wait for the list that SORT has stored.
+
+    slotmesh wakes that client (exceptions.txt), but a relay may deliver its reply a step later.
+    """
+    key = command[-1]
+    if command[0] != b"SORT" or peer.control.call("TYPE", key) != "list":
+        return False
+    return any(key in words[_POPPED_LISTS[words[0]]] for words in waits
+               if words[0] in _POPPED_LISTS)
 
 
 def _may_wait(command):
