@@ -4,6 +4,7 @@ import contextlib
 import hashlib
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from harness.resp import Push, RespError
 from harness.single_port import SinglePortTest
@@ -11,6 +12,8 @@ from harness.waits import node_timeout, wait_until
 
 SECONDS = 30
 WAIT_SECONDS = 0.3
+BUSY_CLIENTS = 8
+READS = [("GET", "n"), ("EVAL_RO", "return redis.call('GET', 'n')", 0)]
 
 
 class Counter(threading.Thread):
@@ -41,9 +44,14 @@ class Counter(threading.Thread):
         wait_until(lambda: self.failure or self.count > before + 6, SECONDS, f"{self.key} grows")
 
 
+def repeat(connection, request, stopping):
+    while not stopping.wait(0.002):
+        connection.call(*request)
+
+
 class SinglePortFaultsTest(SinglePortTest):
     replicas = 1
-    options = {"cluster-node-timeout": node_timeout(1000),
+    options = {"cluster-node-timeout": node_timeout(1000), "enable-debug-command": "yes",
                "appendonly": "yes", "min-in-sync": "1"}
 
     @classmethod
@@ -140,6 +148,35 @@ class SinglePortFaultsTest(SinglePortTest):
         self.owner.stop()
         self.assert_unbroken(counters)
         self.assert_served(waiters)
+
+    def restart_while_busy(self, owner, requests):
+        """Relayed clients repeat `requests`. Slow clients keep their link in the run queue."""
+        stopping = threading.Event()
+        with ThreadPoolExecutor(BUSY_CLIENTS + len(requests)) as pool:
+            try:
+                for _ in range(BUSY_CLIENTS):  # Their connections close with the owner.
+                    busy = self.enterContext(owner.connect())
+                    pool.submit(repeat, busy, ("DEBUG", "SLEEP", 0.004), stopping)
+                relayed = [pool.submit(repeat, self.connect(self.far), request, stopping)
+                           for request in requests]
+                for request in requests:  # Meanwhile, the queue fills.
+                    self.far.call_single(*request)
+                owner.stop()
+            finally:
+                stopping.set()
+                self.restart(owner)
+        self.assertEqual([one.exception() for one in relayed], [None] * len(requests))
+
+    def test_a_busy_owner_that_hands_over_closes_no_relayed_client(self):
+        self.far.call("CONFIG", "SET", "write-safety", "synced")
+        self.addCleanup(self.far.call, "CONFIG", "SET", "write-safety", "async")
+        for owner in (self.owner, self.replica) * 2:
+            self.cluster.await_replica(owner)
+            owner.call("CONFIG", "SET", "shutdown-on-sigterm", "failover")
+            self.restart_while_busy(owner, [("INCR", "n"), ("BLPOP", "none", 0.01), *READS] * 2)
+
+    def test_a_busy_owner_that_shuts_down_closes_no_relayed_reader(self):
+        self.restart_while_busy(self.owner, READS * 3)
 
     def test_scans_stay_complete_across_a_move_and_a_failover(self):
         client = self.connect(self.far)

@@ -183,6 +183,10 @@ void ClusterNode::StartShard() {
       .replication = env_.replication,
       .stored_view = driver_->stored_view(),
       .imports_running = [this] { return migrations_->imports_running(); },
+      .approve_replies =
+          [this] {
+            if (env_.files.Flush()) env_.server.ApproveReplies();
+          },
       .engine_turned = std::bind_front(&ControlDriver::EngineTurned, driver_.get())});
   observer_ = std::make_unique<ClusterObserver>(HealthSources{.engine = env_.engine,
                                                               .clients = env_.clients,

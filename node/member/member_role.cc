@@ -165,17 +165,27 @@ bool MemberRole::HandOver(const ReplicaAddress& replica, std::function<void(bool
     return true;
   }
   const auto is_up = [this](const slots::NodeId& node) { return state_.IsUp(node); };
+  deps_.approve_replies();
   state_.AwaitHandOver();
+  passes_safe_replies_until_ms_ = deps_.engine.now_ms + deps_.engine.config.cluster_node_timeout;
   state_.link().GiveUpLease(true);
   state_.link().Propose(
       PromoteOnRequest(*state_.picture().decided, *state_.self_shard(), *found, is_up),
       [this, done = std::move(done)](const absl::Status& status) {
+        passes_safe_replies_until_ms_ = 0;
         if (!status.ok()) state_.link().GiveUpLease(false);
         state_.Refresh();
         FollowMap();
         done(status.ok());
       });
   return true;
+}
+
+// A held reply needs the lease. Early in a hand-over new requests wait, so a reply belongs to an
+// earlier request, such as a wait that has just timed out. Later replies could show stale data.
+bool MemberRole::HoldsReply(uint64_t offset) {
+  if (deps_.engine.now_ms < passes_safe_replies_until_ms_ && IsSafe(offset)) return false;
+  return deps_.synced_writes.HoldsReply(offset);
 }
 
 bool MemberRole::StagesMoves() const { return !deps_.staged.empty() || deps_.imports_running(); }

@@ -32,6 +32,8 @@ class MemberRole final : public ShardRole {
     const ledger::View* stored_view = nullptr;
     // True while this node is the target of a slot move.
     std::function<bool()> imports_running;
+    // See Server::ApproveReplies.
+    std::function<void()> approve_replies;
     // See ControlDriver::EngineTurned.
     std::function<void(absl::Duration again_within)> engine_turned;
   };
@@ -61,7 +63,7 @@ class MemberRole final : public ShardRole {
   bool MayAcknowledge() override { return state_.MayAcknowledge(); }
   int64_t LeaseEndNanos() const override { return state_.LeaseEndNanos(); }
   bool MayChange(slots::Slot slot) override { return state_.MayChange(slot); }
-  bool HoldsReply(uint64_t offset) override { return deps_.synced_writes.HoldsReply(offset); }
+  bool HoldsReply(uint64_t offset) override;
   bool IsSafe(uint64_t offset) override { return deps_.synced_writes.IsSafe(offset); }
   bool EnoughInSync() override { return deps_.synced_writes.EnoughInSync(); }
   bool AwaitsReplicas() const override { return deps_.synced_writes.in_sync().open(); }
@@ -94,6 +96,7 @@ class MemberRole final : public ShardRole {
   int64_t majority_ms_ = 0;  // For how long this node has had a majority.
   // The part of the link's downtime in which the primary was seen able to write.
   int64_t missed_ms_ = 0;
+  int64_t passes_safe_replies_until_ms_ = 0;  // Zero outside a hand-over.
 };
 
 }  // namespace slotmesh::node

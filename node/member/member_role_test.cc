@@ -261,6 +261,17 @@ TEST_F(MemberRoleTest, AHandOverGivesUpTheLeaseAndEndsWithTheOldPrimaryAsAReplic
   EXPECT_TRUE(primary_.link.lease_given_up());
 }
 
+TEST_F(MemberRoleTest, Safety11OnlySafeRepliesPassAndOnlyEarlyInAHandOver) {
+  MakeSynced(1);
+  primary_.synced_writes.OnProgress(IdOf(2), /*boot=*/1, 100);
+  EXPECT_TRUE(primary_.role.HoldsReply(100));
+  HandOverTo(2);
+  EXPECT_FALSE(primary_.role.HoldsReply(100));
+  EXPECT_TRUE(primary_.role.HoldsReply(101));
+  primary_.engine.now_ms += primary_.engine.config.cluster_node_timeout;
+  EXPECT_TRUE(primary_.role.HoldsReply(100));
+}
+
 TEST_F(MemberRoleTest, APrimaryResumesIfTheLedgerRefusesItsHandOver) {
   control().HoldProposals(true, /*answer_unavailable=*/false);
   HandOverTo(2);

@@ -226,6 +226,10 @@ void Connection::Write(bool writes_are_durable) {
   CountMemory();
 }
 
+void Connection::ApproveReplies() {
+  if (!closed() && !RunEndsLater()) writer_.Approve();
+}
+
 bool Connection::IsFinished() const {
   switch (writer_.state()) {
     case Writing::kIdle:

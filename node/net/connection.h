@@ -97,6 +97,8 @@ class Connection final : public ClientHost {
   // The server calls these for the entries of PendingWork. See ReplyWriter::Send for the argument.
   void RunResumed();
   void Write(bool writes_are_durable);
+  // See ReplyWriter::Approve().
+  void ApproveReplies();
 
   // Applies the idle timeout and the output limits, and frees buffers that the client does not
   // need. A reply buffer goes after `reply_idle_ms`, or never if that is negative.

@@ -35,6 +35,11 @@ void ReplyWriter::AwaitSafety() {
   pending_.held.emplace(held_.first().offset, client_.id());
 }
 
+void ReplyWriter::Approve() {
+  message::Send unsent;
+  if (CheckLease(unsent) && ReleaseSafeReplies(unsent)) client_.has_unsent_write = false;
+}
+
 void ReplyWriter::Send(bool writes_are_durable) {
   if (state_ == Writing::kSending && !std::exchange(awaited_, true)) link_.Post(message::Await{});
   if (state_ != Writing::kIdle) return;

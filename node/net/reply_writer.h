@@ -48,6 +48,9 @@ class ReplyWriter {
   bool holds_too_much() const;
   // The server has taken the client from PendingWork::held.
   void OnSafe() { awaits_safety_ = false; }
+  // Makes the checks of Send() now, so that the replies which pass them need no lease later.
+  // REQUIRES: HoldNewReplies() has seen all replies, and the append-only file has their writes.
+  void Approve();
 
   // Starts a send if the writer is idle and something may leave. `writes_are_durable` is false if
   // the append-only file lacks writes that the replies acknowledge.

@@ -62,20 +62,25 @@ absl::Status Server::SetIoThreads(size_t count) {
   return loops_.SetThreads(count, links);
 }
 
+void Server::DropRequests() {
+  SetIoThreads(0).IgnoreError();  // Only starting a thread can fail.
+  for (const auto& [id, connection] : connections_) connection->client().close_after_reply = true;
+  // A queued connection sends or closes only after its run, which now executes nothing.
+  run_queue_.set_deadline(INT64_MAX);
+  run_queue_.Run();
+}
+
 void Server::SendLastReplies() {
+  DropRequests();
+  HandleEvents();  // A connection sends again only after the event of its previous send.
   for (Connection* connection : std::exchange(pending_.writes, {})) {
     connection->Write(/*writes_are_durable=*/false);
   }
-  loops_.PublishMessages();
 }
 
 void Server::Stop() {
   listeners_.Close();
-  SetIoThreads(0).IgnoreError();  // Only starting a thread can fail.
-  for (const auto& [id, connection] : connections_) connection->CloseNow();
-  // A queued connection closes only after its run, which now executes nothing.
-  run_queue_.set_deadline(INT64_MAX);
-  run_queue_.Run();
+  DropRequests();
   for (const auto& [id, connection] : connections_) connection->CloseNow();
   loops_.inbox().clear();
   pending_.writes.clear();
@@ -321,6 +326,10 @@ void Server::CloseHeld() {
     if (connection == nullptr || !connection->writer().holds_replies()) continue;
     connection->Close(connection->client(), /*after_replies=*/false);
   }
+}
+
+void Server::ApproveReplies() {
+  for (const auto& [id, connection] : connections_) connection->ApproveReplies();
 }
 
 void Server::Housekeep() {

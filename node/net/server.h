@@ -53,7 +53,7 @@ class Server {
   Listeners& listeners() { return listeners_; }
   // Starts or ends I/O threads to match `io-threads`. The connections stay. A request may call it.
   absl::Status FollowIoThreads();
-  // Tries once to send the replies that acknowledge no write. It runs no request.
+  // Tries once to send the replies that acknowledge no write. No request runs afterwards.
   void SendLastReplies();
   // Closes the listeners and the connections, and ends the I/O threads.
   void Stop();
@@ -73,6 +73,9 @@ class Server {
   // Closes the connections with held replies, which can never become safe (SAFETY 16).
   void CloseHeld();
   bool holds_replies() const { return !pending_.held.empty(); }
+  // Lets the unsent replies that could leave now still leave after a hand-over has ended the lease.
+  // REQUIRES: the append-only file has all writes, and so has the next primary (SAFETY 7).
+  void ApproveReplies();
 
   // `before` runs once before the replies of a turn leave. It returns false if the writes of the
   // turn are not on disk as promised. The connections that made them are then closed.
@@ -94,6 +97,8 @@ class Server {
   std::string_view ReasonToRefuse(bool loopback) const;
   void NoteAcceptFailure(const std::string& why);
   absl::Status SetIoThreads(size_t count);
+  // Ends the I/O threads, and drops the requests that have not begun.
+  void DropRequests();
 
   void RunTurn();
   void RunRequests();

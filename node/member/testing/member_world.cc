@@ -27,6 +27,7 @@ TestMember::TestMember(TestNode& test_node, FakeControlLink& control_link)
             .replication = node.replication(),
             .stored_view = &stored_view,
             .imports_running = [this] { return imports_running; },
+            .approve_replies = [] {},
             .engine_turned = [this](absl::Duration within) { next_turn_within = within; }}) {
   link.OnPicture([this] {
     state.Refresh();
