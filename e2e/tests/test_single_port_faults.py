@@ -4,8 +4,9 @@ import contextlib
 import hashlib
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 
+from harness.pressure import repeating
 from harness.resp import Push, RespError
 from harness.single_port import SinglePortTest
 from harness.waits import node_timeout, wait_until
@@ -44,9 +45,9 @@ class Counter(threading.Thread):
         wait_until(lambda: self.failure or self.count > before + 6, SECONDS, f"{self.key} grows")
 
 
-def repeat(connection, request, stopping):
-    while not stopping.wait(0.002):
-        connection.call(*request)
+def delay_others(connection):
+    with contextlib.suppress(OSError):  # The connection closes when its node stops.
+        connection.call("DEBUG", "SLEEP", 0.004)
 
 
 class SinglePortFaultsTest(SinglePortTest):
@@ -150,22 +151,17 @@ class SinglePortFaultsTest(SinglePortTest):
         self.assert_served(waiters)
 
     def restart_while_busy(self, owner, requests):
-        """Relayed clients repeat `requests`. Slow clients keep their link in the run queue."""
-        stopping = threading.Event()
-        with ThreadPoolExecutor(BUSY_CLIENTS + len(requests)) as pool:
-            try:
-                for _ in range(BUSY_CLIENTS):  # Their connections close with the owner.
-                    busy = self.enterContext(owner.connect())
-                    pool.submit(repeat, busy, ("DEBUG", "SLEEP", 0.004), stopping)
-                relayed = [pool.submit(repeat, self.connect(self.far), request, stopping)
-                           for request in requests]
-                for request in requests:  # Meanwhile, the queue fills.
-                    self.far.call_single(*request)
-                owner.stop()
-            finally:
-                stopping.set()
-                self.restart(owner)
-        self.assertEqual([one.exception() for one in relayed], [None] * len(requests))
+        """Raises if a relayed request fails. Slow clients keep its link in the run queue."""
+        with contextlib.ExitStack() as clients:
+            steps = [partial(delay_others, clients.enter_context(owner.connect()))
+                     for _ in range(BUSY_CLIENTS)]
+            steps += [partial(self.connect(self.far).call, *request) for request in requests]
+            for step in steps:
+                clients.enter_context(repeating(step, pause=0.002))
+            clients.callback(self.restart, owner)
+            for request in requests:  # Meanwhile, the queue fills.
+                self.far.call_single(*request)
+            owner.stop()
 
     def test_a_busy_owner_that_hands_over_closes_no_relayed_client(self):
         self.far.call("CONFIG", "SET", "write-safety", "synced")
