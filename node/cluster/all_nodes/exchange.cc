@@ -21,8 +21,8 @@ AllNodes::Ticket Exchange::Call(Topic topic, Args request) {
 
 bool Exchange::CallOne(const slots::NodeId& node, Topic topic, Args request, Ticket* ticket) {
   // A busy script makes a node silent, and urgent requests are meant for just that node.
-  const bool awaits = (IsUrgent(topic) || !silent_.contains(node)) &&
-                      (*ticket != 0 || pending_.size() < kPendingMax);
+  const bool awaits =
+      (IsUrgent(topic) || !IsSilent(node)) && (*ticket != 0 || pending_.size() < kPendingMax);
   Ticket sent = 0;
   if (awaits) sent = *ticket != 0 ? *ticket : ++last_ticket_;
   const RequestFrame frame{sent, topic, {request.begin(), request.end()}};
@@ -31,8 +31,15 @@ bool Exchange::CallOne(const slots::NodeId& node, Topic topic, Args request, Tic
   *ticket = sent;
   Pending& pending = pending_[sent];
   pending.awaited.push_back(node);
-  pending.until_ms = network_.MonotonicMillis() + kWaitMillis;
+  const int64_t now_ms = network_.MonotonicMillis();
+  pending.until_ms = now_ms + kWaitMillis;
+  unheard_.try_emplace(node, Unheard{.since_ms = now_ms, .probed_ms = now_ms});
   return true;
+}
+
+bool Exchange::IsSilent(const slots::NodeId& node) const {
+  const auto found = unheard_.find(node);
+  return found != unheard_.end() && found->second.silent;
 }
 
 void Exchange::Await(Ticket ticket, std::function<void(const Answers&)> done) {
@@ -48,7 +55,7 @@ bool Exchange::OnFrame(const Caller& from, std::string_view bytes) {
     ++bad_frames_;
     return true;
   }
-  silent_.erase(from.node);
+  unheard_.erase(from.node);
   std::visit([&](const auto& one) { On(from, one); }, *frame);
   return true;
 }
@@ -101,19 +108,27 @@ void Exchange::StopAwaiting(absl::FunctionRef<bool(const slots::NodeId&, const P
 }
 
 void Exchange::OnLost(const slots::NodeId& peer) {
-  silent_.erase(peer);
+  unheard_.erase(peer);
   maps_.OnLost(peer);
   StopAwaiting([&](const slots::NodeId& node, const Pending&) { return node == peer; });
 }
 
+void Exchange::WatchUnheard(int64_t now_ms) {
+  std::erase_if(unheard_, [&](const auto& entry) { return !network_.IsLive(entry.first); });
+  for (auto& [node, unheard] : unheard_) {
+    unheard.silent = now_ms - unheard.since_ms >= kWaitMillis;
+    if (now_ms - unheard.probed_ms < kProbeMillis) continue;
+    unheard.probed_ms = now_ms;
+    network_.Send(node, Encode(RequestFrame{.ticket = 0, .topic = Topic::kDelivered}));
+  }
+}
+
 void Exchange::Poll() {
   const int64_t now_ms = network_.MonotonicMillis();
+  WatchUnheard(now_ms);
   StopAwaiting([&](const slots::NodeId& node, const Pending& pending) {
-    if (now_ms < pending.until_ms) return !network_.IsLive(node);
-    silent_.insert(node);
-    return true;
+    return now_ms >= pending.until_ms || !network_.IsLive(node);
   });
-  std::erase_if(silent_, [&](const slots::NodeId& node) { return !network_.IsLive(node); });
   maps_.Poll();
 }
 

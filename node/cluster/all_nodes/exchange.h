@@ -1,9 +1,12 @@
 // Implements AllNodes: sends requests, answers those of other members, and collects answers.
 //
 // An RPC ends when every member that took it has answered, lost its connection or been declared
-// dead, and after kWaitMillis at the latest. A member that missed this deadline is "silent". It
-// still gets requests, but nobody waits for it until it sends a frame or its connection changes.
-// So a frozen node delays only the requests of its first second. Requests are never repeated.
+// dead, and after kWaitMillis at the latest. Requests are never repeated.
+//
+// A member that sends no frame for kWaitMillis after a request is "silent". It still gets requests,
+// but nobody waits for it until it sends a frame or its connection changes. So a frozen node delays
+// requests for only a second. A running member drops the requests of a node that its map still
+// lacks. Probes keep it from counting as silent.
 //
 // Engine thread only; borrows the network.
 #ifndef SLOTMESH_NODE_CLUSTER_ALL_NODES_EXCHANGE_H_
@@ -13,7 +16,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -30,6 +32,8 @@ namespace slotmesh::node::all_nodes {
 class Exchange : public AllNodes {
  public:
   static constexpr int64_t kWaitMillis = 1000;
+  // A member that has sent no frame since a request gets an empty request this often.
+  static constexpr int64_t kProbeMillis = 250;
   // Further requests are sent, but not awaited.
   static constexpr size_t kPendingMax = 65'536;
   // An answer loses its last words beyond this size, so that it fits into a frame of the bus.
@@ -70,6 +74,12 @@ class Exchange : public AllNodes {
     size_t bytes = 0;
     std::vector<std::function<void(const Answers&)>> waiters;
   };
+  // A member that has sent no frame since an awaited request.
+  struct Unheard {
+    int64_t since_ms = 0;
+    int64_t probed_ms = 0;
+    bool silent = false;
+  };
 
   void On(const Caller& from, const RequestFrame& frame);
   void On(const Caller& from, const AnswerFrame& frame);
@@ -82,6 +92,8 @@ class Exchange : public AllNodes {
   // Stops waiting for the members that `skips` selects, and ends the requests that await nobody.
   void StopAwaiting(absl::FunctionRef<bool(const slots::NodeId&, const Pending&)> skips);
   void Finish(Ticket ticket);
+  bool IsSilent(const slots::NodeId& node) const;
+  void WatchUnheard(int64_t now_ms);
 
   Network& network_;
   MapWaits maps_;
@@ -89,7 +101,7 @@ class Exchange : public AllNodes {
   Ticket last_ticket_;
   std::map<Ticket, Pending> pending_;
   size_t held_bytes_ = 0;
-  std::set<slots::NodeId> silent_;
+  std::map<slots::NodeId, Unheard> unheard_;
   uint64_t bad_frames_ = 0;
 };
 

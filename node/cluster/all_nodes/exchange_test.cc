@@ -70,6 +70,13 @@ class ExchangeTest : public testing::Test {
     for (auto& [id, member] : members_) member->exchange.Poll();
     Deliver();
   }
+  // The others drop a request, because the first member is missing from their maps for `millis`.
+  void CallAsStranger(int64_t millis) {
+    wire_.members.erase(IdOf(1));
+    Call();
+    Pass(millis);
+    wire_.members.insert(IdOf(1));
+  }
   void AwaitMap(uint64_t sequence) {
     caller().AwaitMapKnown(Version(sequence), [this] { ++maps_known_; });
     Deliver();
@@ -137,6 +144,24 @@ TEST_F(ExchangeTest, AFrozenMemberDelaysOnlyTheFirstRequestAndCountsAgainOnceItA
   const auto& third = Call();
   Deliver();
   EXPECT_THAT(third, Optional(SizeIs(2)));
+}
+
+TEST_F(ExchangeTest, AMemberThatDroppedARequestIsStillAwaitedAtItsDeadline) {
+  CallAsStranger(0);
+  Pass(Exchange::kWaitMillis - 1);
+  ++wire_.now_ms;
+  caller().Poll();
+  EXPECT_THAT(results_.front(), Optional(IsEmpty()));
+  EXPECT_NE(caller().Call(Topic::kInfo, {}), 0U);
+}
+
+TEST_F(ExchangeTest, ASilentMemberIsProbedUntilItAnswers) {
+  CallAsStranger(Exchange::kWaitMillis);
+  Pass(Exchange::kWaitMillis);
+  wire_.frozen = {IdOf(2), IdOf(3)};
+  Pass(Exchange::kWaitMillis);
+  EXPECT_THAT(wire_.frames, IsEmpty());
+  EXPECT_NE(caller().Call(Topic::kInfo, {}), 0U);
 }
 
 TEST_F(ExchangeTest, AnUrgentRequestWaitsForASilentMemberToo) {
