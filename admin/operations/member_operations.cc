@@ -87,7 +87,8 @@ absl::Status CannotDrain(const ClusterView& view, const ShardInfo& shard) {
       name, " --accept-data-loss"));
 }
 
-// Waits for LeaderIsSteady(), at most for kDoubtTimeout, unless a hand-over would fail anyway.
+// Waits for LeaderIsSteady(), unless a hand-over would fail anyway. After kDoubtTimeout, it only
+// waits for the leases.
 absl::Status AwaitSteadyLeader(ClusterControl& control, const OperationEnvironment& environment) {
   const auto is_over = [&](const ClusterView& view) {
     const ShardInfo* const shard = view.map->ShardOf(view.myself);
@@ -96,7 +97,7 @@ absl::Status AwaitSteadyLeader(ClusterControl& control, const OperationEnvironme
   };
   const absl::Status status =
       AwaitView(control, environment, "the wait for the leader", is_over, kDoubtTimeout);
-  return absl::IsCancelled(status) ? status : absl::OkStatus();
+  return absl::IsDeadlineExceeded(status) ? AwaitOldLeases(control, environment) : status;
 }
 
 std::string DescribeGrowth(const slots::SlotMapData& map) {

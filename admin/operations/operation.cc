@@ -7,6 +7,7 @@
 #include "admin/planning/role_layout.h"
 #include "admin/view/member_name.h"
 #include "admin/view/ownership_text.h"
+#include "admin/view/voters.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
@@ -39,6 +40,22 @@ absl::Status AwaitView(ClusterControl& control, const OperationEnvironment& envi
     }
     environment.sleep(kPollEvery);
   }
+}
+
+absl::Status AwaitOldLeases(ClusterControl& control, const OperationEnvironment& environment) {
+  const auto is_over = [](const ClusterView& view) {
+    return !view.ledger.has_majority || !LeaderAwaitsLeases(view);
+  };
+  ASSIGN_OR_RETURN(const ClusterView view, control.View());
+  if (environment.rehearses || is_over(view)) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const FailoverState own, control.OwnFailoverState());
+  if (own.node_timeout > kReportWaitEvery) {
+    environment.Report("failover", StrCat("waiting up to ", absl::FormatDuration(own.node_timeout),
+                                          " (cluster-node-timeout) for the ledger's new leader"));
+  }
+  const absl::Status status =
+      AwaitView(control, environment, "the wait for the leader", is_over, own.node_timeout);
+  return absl::IsCancelled(status) ? status : absl::OkStatus();
 }
 
 absl::StatusOr<slots::NodeInfo> FindMember(const slots::SlotMap& map, const std::string& name) {

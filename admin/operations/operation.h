@@ -73,6 +73,10 @@ absl::Status AwaitView(ClusterControl& control, const OperationEnvironment& envi
                        const std::function<bool(const ClusterView&)>& holds,
                        absl::Duration timeout);
 
+// Waits while LeaderAwaitsLeases(), at most for a node timeout, which may exceed kFailoverTimeout.
+// Call before a hand-over, so that the primary keeps taking writes meanwhile.
+absl::Status AwaitOldLeases(ClusterControl& control, const OperationEnvironment& environment);
+
 // The member that `name` means: its id, a unique start of it (4 digits at least), its shard's id,
 // or "host:port". NOT_FOUND or INVALID_ARGUMENT (several), saying how to see the names.
 absl::StatusOr<slots::NodeInfo> FindMember(const slots::SlotMap& map, const std::string& name);

@@ -334,15 +334,27 @@ TEST_F(OperationsTest, DeadNodeWithSlotsIsNotDrained) {
   EXPECT_TRUE(control.moves_.empty());
 }
 
+class LongTimeoutControl : public FakeControl {
+ public:
+  static constexpr absl::Duration kNodeTimeout = absl::Seconds(45);
+  using FakeControl::FakeControl;
+
+  absl::StatusOr<FailoverState> OwnFailoverState() override {
+    return FailoverState{.node_timeout = kNodeTimeout};
+  }
+};
+
 TEST_F(OperationsTest, AHandOverWaitsWhileTheLeaderIsNew) {
   TestView test(/*replicas=*/true);
   std::swap(test.map.shards[0].primary, test.map.shards[0].replicas[0]);
   test.map.shards[0].in_sync = {TestNode(4)};
-  FakeControl control(test.map);
-  control.new_leader_views_ = 20;
-  const absl::Time start = now_;
-  EXPECT_EQ(Make(control).Failover(false, false), absl::OkStatus());
-  EXPECT_LT(now_ - start, kDoubtTimeout);
+  for (const absl::Duration is_new_for : {absl::Seconds(1), LongTimeoutControl::kNodeTimeout}) {
+    LongTimeoutControl control(test.map);
+    control.new_leader_views_ = static_cast<int>(is_new_for / kPollEvery);
+    const absl::Time start = now_;
+    EXPECT_EQ(Make(control).Failover(false, false), absl::OkStatus());
+    EXPECT_LE(now_ - start, is_new_for);
+  }
 }
 
 TEST_F(OperationsTest, FailoverEndsWhenTheReplicaIsThePrimary) {

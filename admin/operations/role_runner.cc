@@ -160,6 +160,7 @@ absl::Status RoleRunner::Perform(RoleStep::Kind kind, const slots::NodeInfo& mem
       break;
     case RoleStep::Kind::kPromote:
       RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion(member.id));
+      RETURN_IF_ERROR(AwaitOldLeases(control_, environment_));
       environment_.Report("failover", StrCat(name, " takes over from ", AddressOf(primary)));
       asked = control_.PromoteMember(member, cause_);
       break;

@@ -35,4 +35,10 @@ bool LeaderIsSteady(const ClusterView& view) {
          VotersHaveSettled(view);
 }
 
+bool LeaderAwaitsLeases(const ClusterView& view) {
+  const NodeState* const leader = view.ReportedLeader();
+  return leader != nullptr && leader->report.has_value() && leader->report->leader_term > 1 &&
+         leader->report->Has(Symptom::kNewLeader);
+}
+
 }  // namespace slotmesh::admin

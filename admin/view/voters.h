@@ -18,6 +18,9 @@ bool VotersHaveSettled(const ClusterView& view);
 // for a node timeout (SAFETY 6), during which the shard's writes would pause.
 bool LeaderIsSteady(const ClusterView& view);
 
+// True during that node timeout. The first leader of a ledger has no predecessor's leases to await.
+bool LeaderAwaitsLeases(const ClusterView& view);
+
 }  // namespace slotmesh::admin
 
 #endif  // SLOTMESH_ADMIN_VIEW_VOTERS_H_

@@ -19,5 +19,15 @@ TEST(Voters, ALeaderIsSteadyAfterANodeTimeoutIfNoVoteIsAboutToMove) {
   EXPECT_FALSE(LeaderIsSteady(test.Build())) << "a primary lacks its vote";
 }
 
+TEST(Voters, OnlyANewLeaderWithAPredecessorAwaitsLeases) {
+  TestView test(/*replicas=*/true);
+  test.report(1).leader_term = 2;
+  EXPECT_FALSE(LeaderAwaitsLeases(test.Build()));
+  test.report(1).Set(Symptom::kNewLeader);
+  EXPECT_TRUE(LeaderAwaitsLeases(test.Build()));
+  test.report(1).leader_term = 1;
+  EXPECT_FALSE(LeaderAwaitsLeases(test.Build()));
+}
+
 }  // namespace
 }  // namespace slotmesh::admin

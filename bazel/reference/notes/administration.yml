@@ -36,7 +36,7 @@ tool:
   rolling-restart:
     - >-
       Synced writes do not pause, because a member first leaves its in-sync set. A hand-over waits
-      up to 10 seconds if the ledger has a new leader.
+      up to 10 seconds plus one node timeout if the ledger has a new leader.
   recover-quorum:
     - >-
       The command also refuses if a running voter rejects its secret or certificate. It waits up to
