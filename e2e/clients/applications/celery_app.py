@@ -1,6 +1,7 @@
 """A Celery project with plain tasks, countdowns and chords. Broker and results share a database."""
 
 import celery
+import celery.backends.redis
 import celery.signals
 import kombu
 import producer
@@ -9,7 +10,19 @@ import redis
 CHORD_PARTS = 3
 ROUND_TRIP_SECONDS = 120
 
-app = celery.Celery("celery_app", broker=producer.URL, backend=producer.URL)
+
+class Backend(celery.backends.redis.RedisBackend):  # type: ignore[misc]
+    """Stores a chord's error apart from the result of its callback.
+
+    Celery fails a chord if a connection breaks after it has sent the callback. That write can
+    overwrite the callback's result, which the test would take for a lost write.
+    """
+
+    def fail_from_current_stack(self, task_id: str, exc: Exception | None = None) -> object:
+        return super().fail_from_current_stack(f"{task_id}-error", exc)
+
+
+app = celery.Celery("celery_app", broker=producer.URL, backend=f"{__name__}:Backend+{producer.URL}")
 app.conf.update(
     task_acks_late=True,
     # The defaults, an hour and five minutes, delay the return of a disconnected worker's tasks.
