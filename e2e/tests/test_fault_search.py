@@ -34,10 +34,19 @@ class TrialTest(E2eTest):
             self.fail("\n".join([str(scenario), *violations, f"See {folder}/diary"]))
 
 
+# Only classes run in parallel. In one class, the nightly seeds would take two hours.
 @slotmesh_only("its ledger and its diagnosis")
 @expand_cases
-class SeededTest(TrialTest):
-    @cases(*seeds())
+class SeededEvenTest(TrialTest):
+    @cases(*(seed for seed in seeds() if seed % 2 == 0))
+    def test_seed(self, seed: int) -> None:
+        self.assert_survives(scenario_of(seed))
+
+
+@slotmesh_only("its ledger and its diagnosis")
+@expand_cases
+class SeededOddTest(TrialTest):
+    @cases(*(seed for seed in seeds() if seed % 2 == 1))
     def test_seed(self, seed: int) -> None:
         self.assert_survives(scenario_of(seed))
 
