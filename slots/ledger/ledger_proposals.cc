@@ -38,7 +38,8 @@ uint64_t Ledger::Impl::OpenProposal(absl::Time now, const Change& change, bool i
   const uint64_t ticket = ++last_ticket_;
   Open& open = open_[ticket];
   open.entry = EncodeEntry({{options_.self, options_.boot, ticket}, change});
-  open.deadline = now + options_.proposal_timeout;
+  // A takeover may wait for an election, and then for a node timeout until the leases have ended.
+  open.deadline = now + std::max(options_.proposal_timeout, 2 * options_.node_timeout);
   open.internal = internal;
   SendProposal(now, open, out);
   return ticket;

@@ -19,7 +19,8 @@ class LedgerTest : public ::testing::Test {
  protected:
   // All are members; node 0 is primary of shard 1 with replica 1, in sync.
   void Form(int nodes, uint64_t seed = 1) {
-    cluster_ = std::make_unique<SimCluster>(SimOptions{.seed = seed, .nodes = nodes});
+    cluster_ = std::make_unique<SimCluster>(
+        SimOptions{.seed = seed, .nodes = nodes, .node_timeout = node_timeout_});
     ASSERT_TRUE(Until([this] { return cluster_->Leader() == 0 && !view().members.empty(); }));
     for (int host = 1; host < nodes; ++host) {
       Do(0, MemberJoined{Info(static_cast<uint64_t>(host) + 1), Boot(host)});
@@ -39,7 +40,8 @@ class LedgerTest : public ::testing::Test {
   bool Admits(int host) {
     return cluster_->ledger(host)->AdmitsWrites(cluster_->hosts().LocalNow(host));
   }
-  bool Until(const std::function<bool()>& done, absl::Duration limit = absl::Seconds(30)) {
+  bool Until(const std::function<bool()>& done) { return Until(done, 10 * node_timeout_); }
+  bool Until(const std::function<bool()>& done, absl::Duration limit) {
     return cluster_->scheduler().RunUntil(done, limit);
   }
   void Do(int host, const Change& change) {
@@ -79,6 +81,7 @@ class LedgerTest : public ::testing::Test {
     return cluster_->scheduler().now() - start;
   }
 
+  absl::Duration node_timeout_ = SimOptions().node_timeout;
   std::unique_ptr<SimCluster> cluster_;
 };
 
@@ -251,6 +254,13 @@ TEST_F(LedgerTest, Safety4AProposalWhoseAnswerWasLostIsRepeatedAndCountsOnce) {
   EXPECT_GT(cluster_->changes(), before + 50);
   // The log's own count of each proposal is checked with each entry (SimCluster).
   EXPECT_TRUE(cluster_->scheduler().status().ok()) << cluster_->scheduler().status();
+}
+
+TEST_F(LedgerTest, AProposedTakeoverOutlastsTheLeaseOfALongNodeTimeout) {
+  node_timeout_ = absl::Seconds(60);
+  Form(3);
+  ASSERT_TRUE(cluster_->Propose(1, Failover()));
+  EXPECT_GT(FailoverTime(), LedgerOptions().proposal_timeout);
 }
 
 TEST_F(LedgerTest, Safety8AReleasedLeaseIsNotWaitedFor) {
