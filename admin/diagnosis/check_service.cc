@@ -4,6 +4,7 @@
 
 #include "admin/diagnosis/check_parts.h"
 #include "admin/view/ownership_text.h"
+#include "admin/view/voters.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin::check {
@@ -104,8 +105,11 @@ void CheckLease(const ClusterView& view, const NodeId& id, const NodeState* lead
                        " gets no lease from the ledger's leader ", Address(view, leader->id)),
        .consequence =
            StrCat("Writes to ", NameOwned(view, shard->slots), " fail with CLUSTERDOWN."),
-       .advice = "Repair the network between the bus ports of these two, in both "
-                 "directions. The primary's log shows whom it misses",
+       .advice = leader->id == id || LeaderAwaitsLeases(view)
+                     ? "If the shard is failing over, wait for one node timeout. Otherwise, "
+                       "repair the network. The primary's log shows whom it misses"
+                     : "Repair the network between the bus ports of these two, in both "
+                       "directions. The primary's log shows whom it misses",
        .command = AskMember(view, "logs", id)});
 }
 

@@ -443,6 +443,17 @@ TEST(Check, APauseOfAReplicasWritesIsOnlyAWarning) {
   EXPECT_EQ(HealthOf(Check(test.Build())), "warning");
 }
 
+TEST(Check, AMissingLeaseMayMeanAFailoverIfTheLeaderIsNewOrIsThatPrimary) {
+  TestView test(/*replicas=*/true);
+  test.report(1).leader_term = 7;
+  test.report(2).Set(Symptom::kNoLease);
+  EXPECT_THAT(First(test).advice, HasSubstr("bus ports of these two"));
+  test.report(1).Set(Symptom::kNewLeader);
+  EXPECT_THAT(First(test).advice, HasSubstr("failing over"));
+  test.report(2).leader_term = 8;
+  EXPECT_THAT(First(test).advice, HasSubstr("failing over"));
+}
+
 TEST(Check, EveryMemberNamesAPrimaryWithoutALeaseAndTheLeader) {
   for (int asked = 1; asked <= 6; ++asked) {
     TestView test(/*replicas=*/true);
