@@ -11,15 +11,15 @@ directives:
       that. After `WATCH`, using a database on another shard fails the transaction.
     - >-
       After the owner changes, blocked clients may be served in another order. Clients that a module
-      has blocked on a key are closed.
+      has blocked on a key get `UNBLOCKED` in a planned failover, and are otherwise closed.
     - >-
       In a shard with replicas, a synced write waits for two node timeouts before it gets
       `NOREPLICAS`. `WAIT` counts the owner's replicas, although `ROLE` lists none.
     - >-
       If the selected database does not exist, the owner of the user's lowest one answers commands
       such as `CONFIG GET`. They fail if the owner is silent for two node timeouts. Replies about
-      all nodes omit a node that is silent for 1 s. Lists have at most about 14,000 lines from each
-      other node.
+      all nodes omit a node that is silent for 1 s, although it may run the command later. Lists
+      have at most about 14,000 lines from each other node.
     - >-
       The client's node applies its limits. Without a hard `client-output-buffer-limit`, it closes a
       client at 1 GiB of unread replies, or for one relayed reply of 768 MiB.
