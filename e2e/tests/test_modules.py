@@ -184,7 +184,8 @@ class ClusterModulesTest(ClusterTest):
             self.assertEqual(str(waiting.read()), f"MOVED {slot} {second.address}")
         with second.connect() as waiting:
             waiting.send("waits.list", key, 0)
-            wait_until(lambda: second.info("clients")["blocked_clients"] == "1", 5, "it waits")
+            # blocked_clients also counts a request that waits until this node has taken the slot.
+            wait_until(lambda: second.info("clients")["total_blocking_keys"] == "1", 5, "it waits")
             second.call("RPUSH", key, "a", "b")
             self.assertEqual(waiting.read(), 2)
 
