@@ -18,7 +18,8 @@ bool VotersHaveSettled(const ClusterView& view);
 // for a node timeout (SAFETY 6), during which the shard's writes would pause.
 bool LeaderIsSteady(const ClusterView& view);
 
-// True during that node timeout. The first leader of a ledger has no predecessor's leases to await.
+// True for a node timeout after an election, while the leader waits for its predecessor's leases to
+// expire. The first leader of a ledger has no predecessor.
 bool LeaderAwaitsLeases(const ClusterView& view);
 
 }  // namespace slotmesh::admin

@@ -5,8 +5,8 @@
 //
 // A member that sends no frame for kWaitMillis after a request is "silent". It still gets requests,
 // but nobody waits for it until it sends a frame or its connection changes. So a frozen node delays
-// requests for only a second. A running member drops the requests of a node that its map still
-// lacks. Probes keep it from counting as silent.
+// requests for at most twice that time. A running member drops the requests of a node that its map
+// still lacks. Probes keep it from counting as silent.
 //
 // Engine thread only; borrows the network.
 #ifndef SLOTMESH_NODE_CLUSTER_ALL_NODES_EXCHANGE_H_
