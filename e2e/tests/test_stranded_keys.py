@@ -47,6 +47,17 @@ class StrandedKeysTest(SharedConfigTest):
         self.assertEqual(owner.call("GET", KEYS[0]), b"new")
         self.assertEqual(holder.call("GET", "a"), b"its own")
 
+    def test_a_script_can_recover_the_keys_right_after_it_aborts_a_move(self):
+        owner, holder = self.form(2)
+        holder.call("CONFIG", "SET", "hz", 1)  # The periodic search for such keys comes too late.
+        for key in KEYS[:5]:
+            owner.call("SET", key, "old")
+            holder.call("CLUSTER", "SETSLOT", SLOT, "IMPORTING", owner.node_id())
+            owner.call("MIGRATE", holder.host, holder.port, key, 0, 60_000)
+            holder.call("CLUSTER", "SETSLOT", SLOT, "STABLE")
+            self.assertEqual(self.json("recover-keys", holder.address), {"recovered": 1})
+            self.assertEqual(owner.call("GET", key), b"old")
+
     def test_only_a_change_that_would_delete_them_needs_consent(self):
         self.password = "of-this-test"
         owner, holder = self.form(2, options={"requirepass": self.password, "cluster-databases": 2,

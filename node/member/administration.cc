@@ -19,6 +19,8 @@ Administration::Administration(const MemberEnvironment& env, bus::Authenticator&
            .family = family,
            .events = [this]() -> MemberEvents& { return *events_; },
            .build_view = [this] { return observer_->BuildView(); },
+           .update_stranded_slots =
+               [this] { observer_->ReportLeftovers(own_proposals_->FindLeftoverSlots()); },
            .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
            .excuse_replica = [this](const slots::NodeId& id) { return synced_writes_->Excuse(id); },
            .close_bus = std::bind_front(&Administration::CloseBus, this, /*only_if_open=*/false),
@@ -62,12 +64,14 @@ admin::AdminServiceOptions Administration::ServiceOptions(slots::BootId boot) {
 }
 
 void Administration::Attach(ControlDriver& driver, ClusterObserver& observer, MemberConfig& shared,
-                            MemberEvents& events, SyncedWrites& synced_writes) {
+                            MemberEvents& events, SyncedWrites& synced_writes,
+                            OwnProposals& own_proposals) {
   driver_ = &driver;
   observer_ = &observer;
   shared_ = &shared;
   events_ = &events;
   synced_writes_ = &synced_writes;
+  own_proposals_ = &own_proposals;
 }
 
 void Administration::Stop() {

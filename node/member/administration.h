@@ -16,6 +16,7 @@
 #include "node/member/cluster_observer.h"
 #include "node/member/config_admin.h"
 #include "node/member/member_environment.h"
+#include "node/member/own_proposals.h"
 #include "node/member/rehearsals.h"
 #include "node/member/urgent_admin.h"
 #include "node/member/user_calls.h"
@@ -29,7 +30,7 @@ class Administration {
 
   // Call before the engine's event loop runs.
   void Attach(ControlDriver& driver, ClusterObserver& observer, MemberConfig& shared,
-              MemberEvents& events, SyncedWrites& synced_writes);
+              MemberEvents& events, SyncedWrites& synced_writes, OwnProposals& own_proposals);
   // Call several times a second, also while a script is busy.
   void Tick() {
     urgent_.Tick();
@@ -54,6 +55,7 @@ class Administration {
   MemberConfig* shared_ = nullptr;
   MemberEvents* events_ = nullptr;
   SyncedWrites* synced_writes_ = nullptr;
+  OwnProposals* own_proposals_ = nullptr;
   EventCauses causes_;
   const std::unique_ptr<ClusterAdmin> control_;
   UrgentAdmin urgent_;

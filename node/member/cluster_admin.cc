@@ -337,6 +337,7 @@ absl::StatusOr<admin::Holdings> Admin::HoldingsOf(const slots::NodeId& node) {
     const BackupStatus backup = env_.backups.Status();
     holdings.backup_pending =
         backup.uploads_due || (!backup.target.empty() && env_.engine.role->ServesSlots());
+    deps_.update_stranded_slots();
     holdings.stranded_slots = deps_.build_view().stranded_slots;
     return holdings;
   });

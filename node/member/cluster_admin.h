@@ -24,6 +24,8 @@ class ClusterAdmin : public admin::ClusterControl {
     std::function<MemberEvents&()> events;  // Engine thread.
     // Returns the current view. Called on the engine thread.
     std::function<admin::ClusterView()> build_view;
+    // Updates ClusterView::stranded_slots, which may otherwise be one tick old. Engine thread.
+    std::function<void()> update_stranded_slots;
     // Makes this node's reports carry HealthReport::ordinal_limit. Engine thread.
     std::function<void(uint32_t)> report_scale_down;
     std::function<bool(const slots::NodeId&)> excuse_replica;  // Engine thread.

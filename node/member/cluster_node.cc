@@ -127,7 +127,7 @@ absl::Status ClusterNode::Open() {
   family_.forwarder = &router_->forwarder();
   StartSharedConfig();
   StartSinglePort();
-  admin_->Attach(*driver_, *observer_, *shared_, *events_, *synced_writes_);
+  admin_->Attach(*driver_, *observer_, *shared_, *events_, *synced_writes_, *own_proposals_);
   env_.settings.OnChange(kAnnounced, [this](const Config& changed) {
     const absl::StatusOr<slots::NodeInfo> info = WhatToAnnounce(changed);
     if (info.ok()) driver_->Announce(*info);

@@ -24,8 +24,7 @@ void OwnProposals::Tick(bool has_loaded, const slots::Machines& machines) {
   MigrateReplica(machines);
   ResumeEmpty();
   SettleKeys(has_loaded);
-  leftover_ = InspectKeys().slots;
-  if (!leftover_.empty()) leftover_ = LeftoverSlots();
+  FindLeftoverSlots();
 }
 
 // Without a majority nothing is decided, and a map of then may be old.
@@ -144,6 +143,12 @@ bool OwnProposals::IsElsewhere(slots::Slot slot) const {
   const slots::ShardInfo* owner = state_.map().Owner(slot);
   return owner != nullptr && owner != state_.self_shard() &&
          state_.open_slots().Find(slot) == nullptr;
+}
+
+const slots::SlotSet& OwnProposals::FindLeftoverSlots() {
+  leftover_ = InspectKeys().slots;
+  leftover_ = LeftoverSlots();
+  return leftover_;
 }
 
 slots::SlotSet OwnProposals::LeftoverSlots() const {

@@ -42,7 +42,9 @@ class OwnProposals {
   // This node is alone in its cluster, and has keys of hash slots that it does not own, or may have
   // once its files are loaded.
   bool HoldsUnownedKeys() const;
-  // Slots that other shards own, of which this node has keys all the same.
+  // Walks all slots, and returns those that other shards own, of which this node has keys.
+  const slots::SlotSet& FindLeftoverSlots();
+  // Like FindLeftoverSlots(), but without the walk, so it may miss a new leftover for one tick.
   slots::SlotSet LeftoverSlots() const;
   const HeldSlots& held_slots() const { return held_slots_; }
 
@@ -64,7 +66,7 @@ class OwnProposals {
   HeldDatabases held_databases_;
   uint64_t dropped_offset_ = 0;  // The journal offset after the last drop of a database.
   std::optional<EmptyPrimary> empty_primary_;
-  slots::SlotSet leftover_;  // As of the last tick.
+  slots::SlotSet leftover_;  // As of the last FindLeftoverSlots().
 };
 
 }  // namespace slotmesh::node
