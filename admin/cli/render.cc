@@ -129,7 +129,7 @@ std::string FindingsText(const Findings& findings, size_t width) {
       text += absl::FormatTime("         Since %Y-%m-%d %H:%M:%S UTC.\n",
                                absl::FromUnixMillis(finding.since_unix_ms()), absl::UTCTimeZone());
     } else {
-      text += "         Start unknown.\n";
+      text += "         Start time unknown.\n";
     }
     const std::string prose = absl::StrCat(
         finding.safe_step().empty() ? "" : "Last resort, cannot be undone. ",

@@ -84,7 +84,7 @@ TEST_F(RenderTest, MemberWithOnlyATlsPortShowsThatAddress) {
 TEST_F(RenderTest, CheckAndStatusPrintAFindingAlikeWithItsCommandAlone) {
   const std::string expected =
       "error    node-down: The cause.\n"
-      "         Start unknown.\n"
+      "         Start time unknown.\n"
       "         The consequence.\n"
       "         Remove it:\n"
       "           slotmesh remove-node bbbb\n";
@@ -107,7 +107,7 @@ TEST_F(RenderTest, FindingOfAnOlderNodeHasOnlyTextAndAdvice) {
   check.add_findings()->set_severity(wire::Finding::WARNING);
   check.mutable_findings(0)->set_text("text");
   check.mutable_findings(0)->set_advice("advice");
-  EXPECT_EQ(CheckText(check), "warning  text\n         Start unknown.\n         advice\n");
+  EXPECT_EQ(CheckText(check), "warning  text\n         Start time unknown.\n         advice\n");
 }
 
 TEST_F(RenderTest, StatusMakesNoDiagnosisOfItsOwn) {

@@ -155,7 +155,7 @@ class OutageEventsTest(EventsCase):
             self.assertIn(time.strftime("Since %Y-%m-%d %H:%M:%S UTC", time.gmtime(since // 1000)),
                           self.tool("check", node=node, code=1))
         asked.call("ACL", "SETUSER", "only-here")
-        self.assertRegex(self.tool("check", code=1), r"users-differ: .*\n +Start unknown")
+        self.assertRegex(self.tool("check", code=1), r"users-differ: .*\n +Start time unknown")
         for comparison in (("modules",), ("functions", "diff")):
             self.assertIn(dead.address, self.tool(*comparison, code=1))
 
