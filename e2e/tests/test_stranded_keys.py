@@ -19,7 +19,8 @@ class StrandedKeysTest(SharedConfigTest):
                 client.pipeline([("SET", key, "old", "EX", 5000) for key in keys])
                 client.call("MIGRATE", holder.host, holder.port, "", database, 60_000,
                             "AUTH", self.password, "KEYS", *keys)
-        self.assertEqual(self.json("recover-keys", holder.address, "--discard"), {"discarded": 0})
+        self.assertIn(f"move of 1 slot ({SLOT}) is open",
+                      self.tool("recover-keys", holder.address, "--discard", code=1))
         holder.call("CLUSTER", "SETSLOT", SLOT, "STABLE")
         self.await_findings({"keys-stranded"})
 
@@ -53,8 +54,10 @@ class StrandedKeysTest(SharedConfigTest):
         for key in KEYS[:5]:
             owner.call("SET", key, "old")
             holder.call("CLUSTER", "SETSLOT", SLOT, "IMPORTING", owner.node_id())
+            owner.call("CLUSTER", "SETSLOT", SLOT, "MIGRATING", holder.node_id())
             owner.call("MIGRATE", holder.host, holder.port, key, 0, 60_000)
-            holder.call("CLUSTER", "SETSLOT", SLOT, "STABLE")
+            for node in (holder, owner):
+                node.call("CLUSTER", "SETSLOT", SLOT, "STABLE")
             self.assertEqual(self.json("recover-keys", holder.address), {"recovered": 1})
             self.assertEqual(owner.call("GET", key), b"old")
 

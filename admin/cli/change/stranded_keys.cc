@@ -1,5 +1,6 @@
 #include "admin/cli/change/stranded_keys.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -25,6 +26,9 @@ namespace slotmesh::admin {
 namespace {
 
 constexpr size_t kStrandedNamesAtOnce = 1000;
+// The holder may learn a moment later that another node has closed a slot.
+constexpr absl::Duration kOpenSlotsWait = absl::Seconds(2);
+constexpr absl::Duration kOpenSlotsPoll = absl::Milliseconds(100);
 
 struct RecoverKeysArguments {
   std::string member;
@@ -67,9 +71,28 @@ class KeyRecovery {
   }
   absl::Status Select(int database) { return Call({"SELECT", StrCat(database)}).status(); }
 
+  // The keys of an open slot do not count as stranded, although clients may miss them too.
+  absl::Status AwaitNoOpenSlots() const {
+    const absl::Time end = cli_.environment.now() + kOpenSlotsWait;
+    for (;; cli_.environment.sleep(kOpenSlotsPoll)) {
+      ASSIGN_OR_RETURN(
+          const auto check,
+          cluster_.Call<wire::CheckReply>(holder_, wire::CheckRequest(), cli_.connect.timeout()));
+      const auto open = std::ranges::find(check.findings(), NameOf(ClusterCondition::kSlotsOpen),
+                                          &wire::Finding::state);
+      if (open == check.findings().end()) return absl::OkStatus();
+      if (cli_.environment.now() < end) continue;
+      return WithAdvice(
+          absl::FailedPreconditionError("refused, because " + open->text()),
+          "If no tool is moving keys, run CLUSTER SETSLOT slot STABLE on the source and on the\n"
+          "target. Then repeat this command.");
+    }
+  }
+
   absl::StatusOr<slots::SlotSet> FindSlots() const {
     if (!IsPrimary(holder_))
       return absl::InvalidArgumentError(AddressText(holder_) + " is not a primary");
+    RETURN_IF_ERROR(AwaitNoOpenSlots());
     ASSIGN_OR_RETURN(const auto reply,
                      cluster_.Call<wire::HoldingsReply>(holder_, wire::HoldingsRequest(),
                                                         cli_.connect.timeout()));

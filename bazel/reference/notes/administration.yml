@@ -50,6 +50,12 @@ tool:
       one of that name, and the command then exits with 1. A key that a client has deleted meanwhile
       is recreated.
     - >-
+      Your user also needs `CONFIG GET` and `CLUSTER SETSLOT`, because the holder imports each slot
+      while its keys are sent. An interruption leaves that slot open.
+    - >-
+      The command refuses to run while a slot is open. Close it with `CLUSTER SETSLOT slot STABLE`
+      on the source and on the target.
+    - >-
       A dry run only counts the keys. It finds no conflicts and no missing rights.
   database create:
     - >-
