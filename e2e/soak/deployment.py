@@ -1,6 +1,7 @@
 """The cluster of the soak test: three hosts from `slotmesh init`, with two nodes each."""
 
 import contextlib
+import itertools
 import os
 from pathlib import Path
 from typing import Any
@@ -23,6 +24,7 @@ maxmemory-policy volatile-lru
 repl-backlog-size 4mb
 auto-aof-rewrite-min-size 8mb
 backup-upload-interval 2000
+enable-debug-command yes
 """
 
 
@@ -68,6 +70,12 @@ class Deployment(Machines):
         for host in self.hosts:
             assert len(self.pids(host)) == _NODES_PER_HOST, f"a node of {host} has ended"
         self.await_findings("slots-moving", "slots-uneven", "primaries-uneven")
+
+    def reconnect_bus(self) -> None:
+        """Frees gRPC's read buffers, of which a connection keeps megabytes after a slot move."""
+        for node, peer in itertools.permutations(self.tool("status")["nodes"], 2):
+            self.admin(node).call("DEBUG", "CLUSTERLINK", "KILL", "ALL", peer["id"])
+        self.await_health()
 
     def evictions(self) -> list[int]:
         return [int(fields(self.admin(node).call("INFO", "stats"))["evicted_keys"])

@@ -101,6 +101,7 @@ class SoakTest(E2eTest):
         for node in self.cluster.nodes("primary"):
             self.cluster.admin(node).call("FLUSHALL", "SYNC")
         self.banks[1].client.route("")("FLUSHALL", "SYNC")
+        self.cluster.reconnect_bus()
 
         def has_returned():
             residue = self.cluster.survivors_memory() - self.memory_when_new
