@@ -28,6 +28,8 @@ SEED = int(os.environ.get("SLOTMESH_SEED") or 1)
 WARM_UP_SECONDS = KEEP_SECONDS + 2 * BASE_SECONDS
 # An emptied node may use this much more memory than a new one, as for its events and statistics.
 RESIDUE_BYTES = 8 << 20
+# Its bus connections may hold this much besides, because gRPC keeps read buffers after a slot move.
+BUS_BUFFER_BYTES = 6 << 20
 
 
 @slotmesh_only("slotmesh's tool")
@@ -96,19 +98,23 @@ class SoakTest(E2eTest):
         print("; ".join(map(str, levels)))
         self.assertEqual([level for level in levels if level.grows], [])
 
+    def await_residue_below(self, limit):
+        def has_returned():
+            residue = self.cluster.survivors_memory() - self.memory_when_new
+            assert residue < limit, f"{residue} bytes remain, and the limit is {limit}"
+            return f"{residue / 1e6:.1f} MB"
+
+        return wait_until(has_returned, 5, "the memory is free")
+
     def check_memory_returns(self):
         """A full node makes room for a leak by evicting, so only an emptied one shows it."""
         for node in self.cluster.nodes("primary"):
             self.cluster.admin(node).call("FLUSHALL", "SYNC")
         self.banks[1].client.route("")("FLUSHALL", "SYNC")
+        before = self.await_residue_below(RESIDUE_BYTES + BUS_BUFFER_BYTES)
         self.cluster.reconnect_bus()
-
-        def has_returned():
-            residue = self.cluster.survivors_memory() - self.memory_when_new
-            assert residue < RESIDUE_BYTES, f"{residue} bytes remain"
-            return f"an emptied node has {residue / 1e6:.1f} MB more than a new one"
-
-        print(wait_until(has_returned, 5, "the memory is free"))
+        after = self.await_residue_below(RESIDUE_BYTES)
+        print(f"an emptied node has {before} more than a new one, and {after} after reconnecting")
 
     def test_no_write_is_lost_each_moment_restores_and_resources_stay_level(self):
         self.soak()
