@@ -7,6 +7,7 @@ from harness.waits import wait_until
 
 SLOT = hash_slot("b")
 KEYS = [f"{{b}}{number}" for number in range(1100)]  # More than the tool lists at once.
+STILL_RUNNING = -1
 
 
 @slotmesh_only("its command line")
@@ -23,6 +24,16 @@ class StrandedKeysTest(SharedConfigTest):
                       self.tool("recover-keys", holder.address, "--discard", code=1))
         holder.call("CLUSTER", "SETSLOT", SLOT, "STABLE")
         self.await_findings({"keys-stranded"})
+
+    def reports_slot(self, holder):
+        """Asks the node through the RPC, because the tool refuses to ask while a slot is open."""
+        with holder.connect() as client:
+            code, message, *replies = client.call("SERVERADMIN", "CALL", "Holdings", "", "")
+            while code == STILL_RUNNING:
+                code, message, *later = client.call("SERVERADMIN", "NEXT")
+                replies += later
+        self.assertEqual(code, 0, message)
+        return str(SLOT).encode() in replies[0]
 
     def test_no_key_is_overwritten_or_discarded_unasked(self):
         self.password = "of-this-test"
@@ -60,6 +71,17 @@ class StrandedKeysTest(SharedConfigTest):
                 node.call("CLUSTER", "SETSLOT", SLOT, "STABLE")
             self.assertEqual(self.json("recover-keys", holder.address), {"recovered": 1})
             self.assertEqual(owner.call("GET", key), b"old")
+
+    def test_keys_are_stranded_only_once_both_nodes_have_closed_their_slot(self):
+        owner, holder = self.form(2)
+        owner.call("SET", KEYS[0], "old")
+        holder.call("CLUSTER", "SETSLOT", SLOT, "IMPORTING", owner.node_id())
+        owner.call("CLUSTER", "SETSLOT", SLOT, "MIGRATING", holder.node_id())
+        owner.call("MIGRATE", holder.host, holder.port, KEYS[0], 0, 60_000)
+        for node in (holder, owner):
+            self.assertFalse(self.reports_slot(holder))
+            node.call("CLUSTER", "SETSLOT", SLOT, "STABLE")
+        wait_until(lambda: self.reports_slot(holder), 10, "the holder reports the slot")
 
     def test_only_a_change_that_would_delete_them_needs_consent(self):
         self.password = "of-this-test"
