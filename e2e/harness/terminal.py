@@ -48,7 +48,12 @@ _READS = re.compile(
     r"|(redis-cli|slotmesh call) [^|]*\b(get|list|ping|info|role|dbsize)\b",
     re.IGNORECASE,
 )
-_NOT_READY = re.compile(r"\(error\) (CLUSTERDOWN|LOADING|NOREPLICAS|TRYAGAIN)|Could not connect")
+_NOT_READY = re.compile(
+    r"\(error\) (CLUSTERDOWN|LOADING|NOREPLICAS|TRYAGAIN)|Could not connect"
+    # A slow run has a node timeout above the 7 seconds that recover-quorum waits.
+    r"|.*within the node timeout(, but does not answer)?: try again$",
+    re.DOTALL,
+)
 
 
 class Terminal(contextlib.ExitStack):
