@@ -5,6 +5,8 @@
 # e2e/tests/test_alerts_files.py checks both.
 groups:
   - name: slotmesh
+    # Prometheus's default of one minute would delay the alerts, and miss short outages.
+    interval: 15s
     rules:
       # A dead node exports nothing, so this rule remembers which targets are slotmesh nodes. It
       # renews its own result while a target is down. The range bridges a restart of Prometheus.
@@ -62,7 +64,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} members of {{ $labels.job }} have failed"
+          summary: "Failed members of {{ $labels.job }}: {{ $value }}"
           description: "Run slotmesh check. It names the members."
       - alert: SlotmeshNoLeader
         expr: sum by (job) (slotmesh_ledger_leader) == 0
@@ -219,7 +221,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Only {{ $value }} copies of the shard of {{ $labels.instance }} are in sync"
+          summary: "The shard of {{ $labels.instance }} has only {{ $value }} of its copies in sync"
           description: "Run slotmesh check. Start or replace the missing replica."
 
       # --- Memory ---

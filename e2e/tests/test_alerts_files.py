@@ -3,7 +3,6 @@
 import json
 import os
 import re
-import shutil
 import unittest
 from pathlib import Path
 
@@ -43,8 +42,10 @@ class MonitoringFilesTest(AlertTest):
         (text,) = re.findall(r"```yaml\n(.*?)```", page, re.DOTALL)
         text, replaced = re.subn(r"targets: \[.*\]", f'targets: ["{node.metrics_address}"]', text)
         self.assertEqual(replaced, 1)
-        text = "global: {evaluation_interval: 1s}\n" + text.replace("15s", "1s")
-        shutil.copy(RULES, self.folder)
+        # The rules must bring their own interval.
+        text = "global: {evaluation_interval: 1d}\n" + text.replace("15s", "1s")
+        rules = Path(RULES).read_text("utf-8").replace("interval: 15s", "interval: 1s")
+        Path(self.folder, "alerts.yml").write_text(rules, "utf-8")
         prometheus = Prometheus(self.folder, text)
         self.addCleanup(prometheus.release)
         prometheus.start()
