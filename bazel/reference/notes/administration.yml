@@ -25,6 +25,10 @@ tool:
     - >-
       `CLIENT PAUSE ALL` for more than 15 s ends the running command of a user who is no
       administrator.
+  dev up:
+    - >-
+      A restart runs `accept-empty` on all nodes, as `events` shows. That affects only a primary
+      whose data is missing.
   machine up:
     - >-
       By default, each node gets at least 1 GB, and cgroup limits count. Nodes are not pinned to

@@ -28,6 +28,12 @@ tool:
       The command also fails if no moment is restorable, or if a log continues for more than a
       minute after the latest one.
     - >-
+      It reports no fault for a full backup without a manifest, which counts as interrupted, or for
+      the loss of all of `shards/` beside a full backup. A restore then takes older data and prints
+      its time. To monitor that, read `latest` from `-o json`.
+    - >-
+      If an object is damaged, the command names no latest moment, and `--deep` loads nothing.
+    - >-
       `--deep` replays each log and compares the result with the next base. For the values of
       modules, it compares only keys and types. With `--module`, that also applies to JSON and
       sketches.
@@ -121,5 +127,5 @@ findings:
       A new primary first lists its whole log, which can take over a minute with months of it in S3.
     - >-
       The finding also names a primary that does not record while others do. Until a new or
-      restarted recording has its first base, `status` shows the age of that recording, and not of a
-      restorable moment.
+      restarted recording has its first base, the finding and `status` show the age of that
+      recording, and not of a restorable moment.
