@@ -32,7 +32,8 @@ metadata:
     app.kubernetes.io/instance: "slotmesh"
 spec:
   groups:
-  - name: slotmesh
+  - interval: 15s
+    name: slotmesh
     rules:
     - expr: |-
         group by (job, instance) (slotmesh_build_info) or (
@@ -77,7 +78,7 @@ spec:
     - alert: SlotmeshNodeFailed
       annotations:
         description: Run slotmesh check. It names the members.
-        summary: '{{ $value }} members of {{ $labels.job }} have failed'
+        summary: 'Failed members of {{ $labels.job }}: {{ $value }}'
       expr: max by (job) (slotmesh_cluster_nodes{health="failed"}) > 0
       for: 30s
       labels:
@@ -230,7 +231,7 @@ spec:
     - alert: SlotmeshCopiesOutOfSync
       annotations:
         description: Run slotmesh check. Start or replace the missing replica.
-        summary: Only {{ $value }} copies of the shard of {{ $labels.instance }} are
+        summary: The shard of {{ $labels.instance }} has only {{ $value }} of its copies
           in sync
       expr: slotmesh_shard_in_sync_copies < slotmesh_shard_members
       for: 5m
