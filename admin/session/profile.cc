@@ -148,6 +148,7 @@ absl::Status CompleteOptions(const std::string& profile, const CliEnvironment& e
                              ConnectOptions* options,
                              const std::vector<std::string*>& typed_nodes) {
   options->typed_profile = profile;
+  options->sleep = environment.sleep;
   RETURN_IF_ERROR(ReadUrls(typed_nodes, options));
   const absl::StatusOr<OptionValues> stored = ReadProfile(
       profile.empty() ? environment.getenv("SLOTMESH_PROFILE").value_or("") : profile, environment);

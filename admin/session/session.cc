@@ -16,6 +16,21 @@
 namespace slotmesh::admin {
 namespace {
 
+constexpr int kRenewalRetries = 10;
+constexpr absl::Duration kRenewalPause = absl::Milliseconds(100);
+
+// A renewal replaces the certificate and its key in two steps, so they can briefly mismatch.
+template <typename LoadFiles>
+auto RetryDuringRenewal(const ConnectOptions& options, const LoadFiles& load) {
+  auto loaded = load();
+  if (options.tls_key_file.empty() || !options.sleep) return loaded;
+  for (int retries = 0; !loaded.ok() && retries < kRenewalRetries; ++retries) {
+    options.sleep(kRenewalPause);
+    loaded = load();
+  }
+  return loaded;
+}
+
 absl::StatusOr<std::string> FindSecret(const ConnectOptions& options) {
   if (!options.secret.empty() || options.secret_file.empty()) return options.secret;
   absl::StatusOr<std::string> line = ReadFirstLine(options.secret_file);
@@ -48,12 +63,14 @@ absl::StatusOr<std::unique_ptr<bus::Authenticator>> BusCredentials(
         .value_or(NodeLocation())
         .secret.value_or("");
   };
-  return bus::Authenticator::CreateForCaller(
-      {.secret = secret,
-       .certificate_file = options.tls_certificate_file,
-       .key_file = options.tls_key_file,
-       .ca_file = options.tls_ca_file},
-      {.now = environment.now, .random = environment.random, .find_secret = find_secret});
+  return RetryDuringRenewal(options, [&] {
+    return bus::Authenticator::CreateForCaller(
+        {.secret = secret,
+         .certificate_file = options.tls_certificate_file,
+         .key_file = options.tls_key_file,
+         .ca_file = options.tls_ca_file},
+        {.now = environment.now, .random = environment.random, .find_secret = find_secret});
+  });
 }
 
 }  // namespace
@@ -65,8 +82,7 @@ absl::StatusOr<OpenConnection> ClientPorts(const ConnectOptions& options) {
     config.tls_ca_cert_file = options.tls_ca_file;
     config.tls_client_cert_file = options.tls_certificate_file;
     config.tls_client_key_file = options.tls_key_file;
-    const absl::Status status = tls->ApplyToClient(config);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(RetryDuringRenewal(options, [&] { return tls->ApplyToClient(config); }));
   }
   // Anybody can get a certificate from a public CA, so such a certificate must name the host.
   const bool checks_host = options.tls_ca_file.empty();

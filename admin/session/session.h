@@ -2,6 +2,7 @@
 #ifndef SLOTMESH_ADMIN_SESSION_SESSION_H_
 #define SLOTMESH_ADMIN_SESSION_SESSION_H_
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -37,6 +38,8 @@ struct ConnectOptions {
   LayoutRights rights = LayoutRights::kOperator;
   std::string subcommand;  // Such as "users set", for the events of its changes.
   double timeout_seconds = 10;
+  // CompleteOptions() sets it. If it is null, unusable TLS files are not read a second time.
+  std::function<void(absl::Duration)> sleep;
 
   absl::Duration timeout() const { return absl::Seconds(timeout_seconds); }
 };

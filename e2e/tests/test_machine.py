@@ -160,6 +160,21 @@ class InitTest(_Machines):
         self.issue(B)
         self.assert_refused(f"slotmesh init prod --add-host {B} --certificates own", f"IP:{B}")
 
+    def test_the_tool_outwaits_a_renewal_of_its_own_certificate(self):
+        self.shell(f"slotmesh init prod --host {A} --nodes 1; {UP} {BUNDLE}")
+        self.shell("slotmesh create --profile prod")
+        key, status = "prod/operator.key", "slotmesh --profile prod status"
+        self.shell(f"cp {key} old; slotmesh init prod --renew; mv {key} new; cp old {key}")
+        self.assert_refused(status, "operator.key")
+        # Each read gets a pipe of its own, and every other pipe has the old key.
+        self.shell(f"""
+            next_pipe() {{ mkfifo pipe; mv pipe {key}; }}
+            serve() {{ {{ next_pipe; cat $1; }} >{key}; }}
+            next_pipe
+            while :; do serve old; serve new; done &
+            trap 'kill $!' EXIT
+            {status}""")
+
     def test_the_manuals_directives_make_a_valid_node(self):
         page = Path(ROOT, "docs/operating/security.md").read_text("utf-8")
         lines = re.search(r"by hand\n.*?```\n(.*?)```", page, re.DOTALL)[1]
