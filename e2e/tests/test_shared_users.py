@@ -14,7 +14,7 @@ from harness.process import run
 from harness.resp import Connection, RespError
 from harness.shared_config import SECONDS, SharedConfigTest
 from harness.suite import slotmesh_only
-from harness.waits import node_timeout, wait_until
+from harness.waits import SLOWNESS, node_timeout, wait_until
 
 APP = ("app", "on", ">app-password", "~*", "+@all", "-@admin")
 
@@ -130,7 +130,8 @@ class SharedUsersTest(SharedConfigTest):
     def test_ten_thousand_users_are_imported_from_a_file_that_windows_saved(self):
         first, _, third = self.form()
         lines = (f"user u{i} on >password{i} ~u{i}:* +@read +@write\r\n" for i in range(10_000))
-        self.tool("users", "import", self.write("users.acl", "\ufeff" + "".join(lines)))
+        self.tool("users", "import", self.write("users.acl", "\ufeff" + "".join(lines)),
+                  "--timeout", 10 * SLOWNESS)
         stored = Path(third.folder, "nodes.conf.shared")
         self.tool("users", "set", "u1", "off")  # The file is compacted once after the import.
         before = stored.stat().st_size

@@ -9,7 +9,7 @@ django.conf.settings.configure(
         "default": {
             "BACKEND": "django_redis.cache.RedisCache",
             "LOCATION": producer.URL,
-            "TIMEOUT": 3600,
+            "TIMEOUT": producer.KEEP_SECONDS,
         }
     }
 )
@@ -24,7 +24,7 @@ def submit(number: int) -> None:
     name = producer.name_of(number)
     entries = entries_of(number)
     drafts: dict[str, object] = {f"{name}:draft:{i}": i for i in range(3)}
-    with cache.lock(f"{name}:lock", timeout=3600):
+    with cache.lock(f"{name}:lock", timeout=producer.KEEP_SECONDS):
         cache.set_many(entries | drafts | {f"{name}:visits": 0})
         assert cache.incr(f"{name}:visits", number) == number
         assert cache.delete_many(drafts) == len(drafts)

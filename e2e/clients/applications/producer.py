@@ -19,6 +19,8 @@ from collections.abc import Callable
 import redis
 
 URL = os.environ["REDIS_URL"]
+# The test reads all results at its end, which can be hours away with --nightly.
+KEEP_SECONDS = 24 * 3600
 
 
 def name_of(number: int) -> str:

@@ -4,8 +4,6 @@ import producer
 import redis
 import rq
 
-KEEP_SECONDS = 3600
-
 connection = redis.Redis.from_url(producer.URL)
 queues = [rq.Queue(name, connection=connection) for name in ("high", "low")]
 
@@ -24,7 +22,8 @@ def submit(number: int) -> None:
     queue = queues[number % 2]
     first = queue.enqueue("rq_app.prepare", job_id=f"{name}-first") if number % 5 == 0 else None
     queue.enqueue(
-        "rq_app.double", name, number, job_id=name, depends_on=first, result_ttl=KEEP_SECONDS
+        "rq_app.double", name, number, job_id=name, depends_on=first,
+        result_ttl=producer.KEEP_SECONDS,
     )
 
 
