@@ -68,7 +68,10 @@ python_test(
     name = "runner_test",
     size = "small",
     srcs = glob(["runner/*.py"]),
-    data = ["stages.txt"] + glob(["tests/*.py"]),
+    data = [
+        "runner/costs.txt",
+        "stages.txt",
+    ] + glob(["tests/*.py"]),
     main = "runner_test.py",
 )
 

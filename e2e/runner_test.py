@@ -38,6 +38,14 @@ class Table(unittest.TestCase):
             costs.record({"a": Cost(7, 0.5)}, "abd", file.name)
             self.assertEqual(costs.read(file.name), {"a": Cost(7, 0.5), "b": Cost(2, 2)})
 
+    def test_a_class_that_grows_at_night_starts_first_and_keeps_its_places(self):
+        recorded = costs.read()
+        nightly = costs.nightly(recorded)
+        places = sum(schedule.places_of(recorded[name]) for name in costs.NIGHTLY_MINUTES)
+        ordinary = stages.select({name: [] for name in nightly}, stages.ORDINARY, stages.read())
+        plan = schedule.Schedule({name: nightly[name] for name in ordinary}, places)
+        self.assertCountEqual(plan.start(), costs.NIGHTLY_MINUTES)
+
     def test_the_slowest_come_first(self):
         table = costs.slowest({"a": Cost(1, 1), "b": Cost(3, 0), "c": Cost(2, 2)}, 2)
         self.assertEqual([line.split()[-1] for line in table.splitlines()[1:]], ["b", "c"])

@@ -18,12 +18,31 @@ class Cost:
 
 # A class without a record starts early, and counts as one that computes half of the time.
 UNKNOWN = Cost(wall=60, cpu=30)
+# Wall minutes of the classes whose random cases make them much longer with --nightly.
+NIGHTLY_MINUTES = {
+    "test_fault_search.SeededEvenTest": 60,
+    "test_fault_search.SeededOddTest": 60,
+    "test_import_search.ImportSearchTest": 40,
+    "test_differential.DifferentialTest": 30,
+    "test_single_port_differential.MovingDifferentialTest": 30,
+    "test_applications.ApplicationTest": 25,
+    "test_single_port_differential.SinglePortDifferentialTest": 20,
+}
 
 
 def read(path: str = PATH) -> dict[str, Cost]:
     with open(path, encoding="utf-8") as file:
         rows = [line.split() for line in file if not line.startswith("#")]
     return {name: Cost(float(wall), float(cpu)) for wall, cpu, name in rows}
+
+
+def nightly(recorded: Mapping[str, Cost]) -> dict[str, Cost]:
+    """The costs with --nightly. A longer class keeps its share of CPU time."""
+    result = dict(recorded)
+    for name, minutes in NIGHTLY_MINUTES.items():
+        wall = minutes * 60
+        result[name] = Cost(wall, wall * recorded[name].cpu / recorded[name].wall)
+    return result
 
 
 def record(measured: Mapping[str, Cost], classes: Iterable[str], path: str = PATH) -> None:
