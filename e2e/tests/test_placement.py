@@ -289,6 +289,7 @@ class WaitingRolesTest(RolesTest):
         self.refuses(f"{down.address} does not answer", "add-node", *self.start("dd"),
                      "--replicas", 1)
         down.start()
+        self.settled()  # At first, the asked member may still have the killed process's report.
         # Unlike a real run, a dry run does not wait until gossip reports the replica's copy.
         wait_until(lambda: steps_in("\n".join(self.json(*ROLES, "--dry-run")["steps"])), SECONDS,
                    "the asked member knows of the copy", pause=0.2)
