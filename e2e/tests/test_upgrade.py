@@ -26,6 +26,10 @@ redis.register_function('{0}', function(keys) return redis.call('INCR', keys[1])
 EXIT_NOT_LET_IN = 4
 
 
+def predates_0_2(node: Node) -> bool:
+    return node.info("server")["slotmesh_version"] == "0.1.0"
+
+
 class FunctionCaller(threading.Thread):
     """Counts in a whole database with FCALL, through the single port of each node in turn."""
 
@@ -167,7 +171,8 @@ class UpgradeTest(E2eTest):
             wait_until(lambda node=node: api(node, "history")["steps"][-1]["keys"] == 100, SECONDS,
                        f"the charts of {node} cover all members", pause=0.5)
         steps = steps_by_node(api(new, "history"))
-        self.assertIsNone(steps[old.node_id()][-1]["evictions_per_second"])
+        self.assertEqual(steps[old.node_id()][-1]["evictions_per_second"],
+                         None if predates_0_2(old) else 0)
         self.assertEqual(steps[new.node_id()][-1]["evictions_per_second"], 0)
 
     def test_a_member_never_acts_on_a_dry_run_or_on_slots_that_it_does_not_read(self) -> None:
@@ -189,6 +194,8 @@ class UpgradeTest(E2eTest):
         """Leaders of two releases would otherwise undo each other's choice of voters."""
         cluster = Cluster(self.settings, self.path("votes"), 3, {"appendonly": "yes"})
         self.start_released(cluster)
+        if not predates_0_2(cluster.nodes[0]):
+            self.skipTest("the release already chooses voters by cluster-machine")
         primaries = set(cluster.nodes)
         for _ in range(3):
             cluster.nodes.append(node := Node(self.settings, self.path("votes")))
