@@ -85,20 +85,24 @@ std::vector<slots::NodeId> EventExchange::NearestMembers() const {
   return members;
 }
 
-void EventExchange::Fetch(const Receiver& done) {
+void EventExchange::Fetch(const std::function<void(const admin::EventHistory*)>& done) {
+  const std::vector<slots::NodeId> members = NearestMembers();
   AllNodes::Ticket ticket = 0;
   size_t asked = 0;
-  for (const slots::NodeId& member : NearestMembers()) {
+  for (const slots::NodeId& member : members) {
     if (asked < kFetchedMembers && deps_.nodes.CallOne(member, Topic::kEvents, {}, &ticket))
       ++asked;
   }
-  if (ticket == 0) return done({deps_.history.log});
+  if (ticket == 0) {
+    const admin::EventHistory empty{deps_.history.log};
+    return done(members.empty() ? &empty : nullptr);
+  }
   deps_.nodes.Await(ticket, [this, done](const AllNodes::Answers& answers) {
     admin::EventHistory all{deps_.history.log};
     for (const AllNodes::Answer& answer : answers) {
       if (const auto history = EventsInWords(answer)) all.Merge(*history);
     }
-    done(all);
+    done(answers.empty() ? nullptr : &all);
   });
 }
 

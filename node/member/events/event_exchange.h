@@ -41,8 +41,9 @@ class EventExchange {
   void Publish(std::vector<admin::ClusterEvent> events);
   // Sends the queued events if they are due at this monotonic time.
   void Send(int64_t now_ns);
-  // Calls `done` with the merged histories of a few members, perhaps within this call.
-  void Fetch(const Receiver& done);
+  // Calls `done` with the merged histories of a few members, perhaps within this call. The history
+  // is null if there were members to ask, and none has answered.
+  void Fetch(const std::function<void(const admin::EventHistory*)>& done);
 
  private:
   AllNodes::Answer OnRequest(Args request);

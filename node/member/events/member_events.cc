@@ -52,14 +52,15 @@ void MemberEvents::Step(bool has_loaded) {
     const std::shared_ptr<const ClusterPicture> before = std::exchange(last_, picture);
     const bool continues = before != nullptr && before->map->version().log == log;
     if (continues) RecordChanges(*before, *picture);
-    if (!continues || !before->has_majority)
-      fetch_at_ns_ = now_ns + kFetchAfterMillis * kNanosPerMilli;
+    if (!continues || !before->has_majority) ScheduleFetch();
   }
   Merge({log, outages_.Step(*picture, deps_.state.self_id(), Now())});
   clients_.Expire(now_ns);
   RecordRequests(Now());
-  if (!fetch_at_ns_.has_value() || now_ns < *fetch_at_ns_ || !picture->has_majority) return;
+  const bool is_due = fetch_at_ns_.has_value() && now_ns >= *fetch_at_ns_;
+  if (!is_due || fetching_ || !picture->has_majority) return;
   fetch_at_ns_.reset();
+  fetching_ = true;
   exchange_.Fetch(std::bind_front(&MemberEvents::OnFetched, this));
 }
 
@@ -145,9 +146,21 @@ void MemberEvents::Stop() {
   exchange_.Send(INT64_MAX);
 }
 
+void MemberEvents::ScheduleFetch() {
+  fetch_at_ns_ = deps_.engine.turn_ns + kFetchAfterMillis * kNanosPerMilli;
+}
+
+// Neither silence nor answers from before an outage tell whether this member was cut off. In both
+// cases, the next fetch decides.
+void MemberEvents::OnFetched(const admin::EventHistory* fetched) {
+  fetching_ = false;
+  if (fetched == nullptr || !last_->has_majority) return ScheduleFetch();
+  if (!fetch_at_ns_.has_value()) Reconcile(*fetched);
+}
+
 // If a majority has seen this process fail, the outages that it has presumed were only its own
 // isolation. Otherwise it confirms them. It also publishes its own events that the others lack.
-void MemberEvents::OnFetched(const admin::EventHistory& fetched) {
+void MemberEvents::Reconcile(const admin::EventHistory& fetched) {
   std::set<std::tuple<slots::BootId, uint64_t, uint64_t>> published;
   bool was_cut_off = false;
   for (const ClusterEvent& event : fetched.events) {

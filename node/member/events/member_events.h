@@ -72,7 +72,9 @@ class MemberEvents {
   void RecordRequests(absl::Time now);
   // Records and publishes events about this process.
   void RecordOwn(std::vector<admin::ClusterEvent> events);
-  void OnFetched(const admin::EventHistory& fetched);
+  void ScheduleFetch();
+  void OnFetched(const admin::EventHistory* fetched);
+  void Reconcile(const admin::EventHistory& fetched);
   void Merge(const admin::EventHistory& other);
   void OnHistoryChanged();
   bool Save(const admin::EventHistory& history);  // On the writer's thread.
@@ -88,6 +90,7 @@ class MemberEvents {
   Lifetime lifetime_;
   std::shared_ptr<const ClusterPicture> last_;  // The last picture with a map. Null before that.
   std::optional<int64_t> fetch_at_ns_;
+  bool fetching_ = false;
   std::unique_ptr<ledger::LogDisk> folder_;  // Null if it cannot be opened.
   std::string file_;
   bool failing_ = false;  // Only Save() uses it.
