@@ -24,7 +24,7 @@ _PORT_RANGES = (range(7000, 7008), range(7100, 7108), range(6379, 6380))
 _PORT = re.compile(r"\b([123]?)(\d{4})\b")
 _FOLDER = re.compile(r"(?<![\w.~}/])/(?:tmp|var|mnt|srv|etc)\b")
 # The functions map the programs' default ports. redis-cli prints as in a terminal, unless the
-# command redirects its output.
+# command redirects its output. bash expands `!` as in a terminal too.
 _PRELUDE = """
 redis-cli() {
   if [[ /dev/stdout -ef /proc/$$/fd/2 ]]; then set -- --no-raw "$@"; fi
@@ -37,7 +37,7 @@ slotmesh() {
 cd
 source ~/.state
 trap '{ export -p; printf "cd %q" "$PWD"; } >~/.state' EXIT
-set -a
+set -a -o history -o histexpand
 """
 # A reader is slower than the cluster, so a command that changes nothing is repeated until it
 # prints what the page shows. So is one that the cluster was not ready for.

@@ -112,6 +112,11 @@ class WrongExamplesTest(E2eTest):
         with self.assertRaisesRegex(AssertionError, "Got:\n +2"):
             self.follow(">>> 1 + 1\n3", "python")
 
+    def test_an_example_that_works_only_in_a_script_fails(self):
+        self.follow("$ echo '#!lua'\n#!lua")
+        with self.assertRaisesRegex(AssertionError, "event not found"):
+            self.follow('$ echo "#!lua"\n#!lua')
+
     def test_a_command_may_fail_only_if_the_page_shows_that(self):
         self.follow("$ slotmesh nonsense\nslotmesh: ...\n...\n$ false  # exit code 1")
         for command in ("false", "slotmesh nonsense", "echo '(error) ERR'", "true  # exit code 1"):
