@@ -24,6 +24,12 @@ tool:
       A member without a majority records the others as failed. It withdraws these events if it was
       only cut off.
     - >-
+      If a member loses the majority within 2 seconds of its start, the history may merge that
+      outage with an earlier one.
+    - >-
+      `shard-down` names only the shards whose primary has failed. The others may refuse requests
+      too, without a majority or with `cluster-require-full-coverage`.
+    - >-
       `DEBUG` leaves no event. The first joins of `create` name no user. Above 16 members, an event
       stays at its member while there is no leader.
     - >-
