@@ -392,8 +392,14 @@ class KubernetesTest(KubernetesSuite):
         self.shared.held.add("carts-1")
         self.cluster.shell(f"kubectl delete pod carts-1 --namespace {namespace}\n"
                            f"kubectl delete pod carts-2 --namespace {namespace} --wait=false")
-        reason = wait_until(self.kubelet.pods()["carts-2"].hook_log.read_text, 20, "the hook waits")
-        self.assertRegex(reason, "The stop waits, because .*majority")
+        log = self.kubelet.pods()["carts-2"].hook_log
+
+        def waits_for_majority():
+            # The hook first logs another reason if carts-0 answers late.
+            self.assertRegex(log.read_text(), "The stop waits, because .*majority")
+            return True
+
+        wait_until(waits_for_majority, 20, "the hook waits")
         self.follow_helm_page(namespace, "With Helm", 4)
         wait_until(lambda: not self.kubelet.pods(), 20, "the pods have stopped")
         self.shared.incidents[:] = [text for text in self.shared.incidents
