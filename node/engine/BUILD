@@ -1,5 +1,5 @@
 # The state that commands work on, its limits, and its interfaces to the cluster.
-load("//bazel:folder.bzl", "cc_folder", "cc_tests")
+load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
 
 cc_folder(
     name = "engine",
@@ -16,6 +16,11 @@ cc_folder(
         "//slots",
         "@absl",
     ],
+)
+
+cc_testing(
+    name = "testing",
+    deps = [":engine"],
 )
 
 cc_tests(

@@ -24,5 +24,6 @@ cc_tests(
     deps = [
         ":load",
         "//node/commands/testing",
+        "//node/engine:testing",
     ],
 )

@@ -7,17 +7,14 @@
 
 #include "gtest/gtest.h"
 #include "node/commands/testing/test_engine.h"
+#include "node/engine/testing/absent_peers.h"
 
 namespace slotmesh::node {
 namespace {
 
 // Notes the questions, and answers each with `reply` when the test says so.
-class AskedPeers : public AllNodes {
+class AskedPeers : public AbsentPeers {
  public:
-  slots::NodeId self() const override { return {}; }
-  void Serve(Topic, Answerer) override {}
-  Ticket Call(Topic, Args) override { return 0; }
-  bool CanCall(const slots::NodeId&) const override { return true; }
   bool CallOne(const slots::NodeId&, Topic, Args request, Ticket* ticket) override {
     counts_.push_back(
         admin::DecodeReport<admin::LoadQuestion>(request[0]).value_or(admin::LoadQuestion()).count);
@@ -28,7 +25,6 @@ class AskedPeers : public AllNodes {
   void Await(Ticket, std::function<void(const Answers&)> done) override {
     waiting_.push_back(std::move(done));
   }
-  void AwaitMapKnown(slots::MapVersion, std::function<void()>) override {}
 
   // Returns the number of steps that each open question has asked for.
   std::vector<uint32_t> AnswerAll(const Answers& reply) {

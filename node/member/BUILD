@@ -75,5 +75,6 @@ cc_tests(
         ":member",
         ":testing",
         "//admin/view:testing",
+        "//node/engine:testing",
     ],
 )

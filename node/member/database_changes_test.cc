@@ -6,24 +6,14 @@
 
 #include "admin/view/health_report.h"
 #include "gtest/gtest.h"
-#include "node/engine/all_nodes.h"
+#include "node/engine/testing/absent_peers.h"
 #include "node/member/testing/member_world.h"
 
 namespace slotmesh::node {
 namespace {
 
 // The other members confirm a map when the test calls `confirm`.
-struct SlowMembers : AllNodes {
-  slots::NodeId self() const override { return {}; }
-  void Serve(Topic /*topic*/, Answerer /*answerer*/) override {}
-  Ticket Call(Topic /*topic*/, Args /*request*/) override { return 0; }
-  bool CanCall(const slots::NodeId& /*node*/) const override { return false; }
-  bool CallOne(const slots::NodeId& /*node*/, Topic /*topic*/, Args /*request*/,
-               Ticket* /*ticket*/) override {
-    return false;
-  }
-  bool IsPending(Ticket /*ticket*/) const override { return false; }
-  void Await(Ticket /*ticket*/, std::function<void(const Answers&)> /*done*/) override {}
+struct SlowMembers : AbsentPeers {
   void AwaitMapKnown(slots::MapVersion version, std::function<void()> done) override {
     awaited = version;
     confirm = std::move(done);

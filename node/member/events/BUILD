@@ -30,5 +30,6 @@ cc_tests(
         "//gossip/sim",
         "//node/cluster/testing",
         "//node/commands/testing",
+        "//node/engine:testing",
     ],
 )

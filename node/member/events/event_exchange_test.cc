@@ -1,12 +1,12 @@
 #include "node/member/events/event_exchange.h"
 
-#include <functional>
 #include <string>
 #include <vector>
 
 #include "gtest/gtest.h"
 #include "node/cluster/testing/fake_control_link.h"
 #include "node/commands/testing/test_engine.h"
+#include "node/engine/testing/absent_peers.h"
 #include "slots/cluster_size.h"
 
 namespace slotmesh::node {
@@ -16,22 +16,17 @@ constexpr uint64_t kSenderNumber = 1;
 constexpr uint64_t kLeaderNumber = 5;
 
 // Notes to whom each message goes.
-class RecipientLog : public AllNodes {
+class RecipientLog : public AbsentPeers {
  public:
   slots::NodeId self() const override { return FakeControl::NodeIdOf(kSenderNumber); }
-  void Serve(Topic, Answerer) override {}
   Ticket Call(Topic, Args) override {
     recipients_.emplace_back("all");
     return 0;
   }
-  bool CanCall(const slots::NodeId&) const override { return true; }
   bool CallOne(const slots::NodeId& node, Topic, Args, Ticket*) override {
     recipients_.emplace_back(node == FakeControl::NodeIdOf(kLeaderNumber) ? "leader" : "peer");
     return true;
   }
-  bool IsPending(Ticket) const override { return false; }
-  void Await(Ticket, std::function<void(const Answers&)>) override {}
-  void AwaitMapKnown(slots::MapVersion, std::function<void()>) override {}
 
   const std::vector<std::string>& recipients() const { return recipients_; }
 

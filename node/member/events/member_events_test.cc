@@ -11,6 +11,7 @@
 #include "gtest/gtest.h"
 #include "node/cluster/testing/fake_control_link.h"
 #include "node/commands/testing/test_engine.h"
+#include "node/engine/testing/absent_peers.h"
 #include "node/member/events/event_finder.h"
 #include "slots/base/strings.h"
 
@@ -18,11 +19,8 @@ namespace slotmesh::node {
 namespace {
 
 // The other members. A fetch of their histories stays pending until the test ends it.
-struct FetchedPeers : AllNodes {
+struct FetchedPeers : AbsentPeers {
   slots::NodeId self() const override { return FakeControl::NodeIdOf(1); }
-  void Serve(Topic, Answerer) override {}
-  Ticket Call(Topic, Args) override { return 0; }
-  bool CanCall(const slots::NodeId&) const override { return true; }
   bool CallOne(const slots::NodeId&, Topic, Args, Ticket* ticket) override {
     if (connected) *ticket = 1;
     return connected;
@@ -31,7 +29,6 @@ struct FetchedPeers : AllNodes {
   void Await(Ticket, std::function<void(const Answers&)> done) override {
     pending = std::move(done);
   }
-  void AwaitMapKnown(slots::MapVersion, std::function<void()>) override {}
 
   bool connected = true;
   std::function<void(const Answers&)> pending;
