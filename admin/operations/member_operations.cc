@@ -169,6 +169,7 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     if (auto status = CheckMayFollow(joined.id, *shard); !status.ok()) return status;
   }
   if (auto status = MakeReplica(joined.id, *shard); !status.ok()) return status;
+  RETURN_IF_ERROR(AwaitInSync({joined}));
   environment_.Report("done", StrCat(ToText(node), " is a replica and has a copy"), true);
   return absl::OkStatus();
 }
@@ -226,6 +227,28 @@ absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
   const absl::Status status = WaitUntil("the copying", is_over, kCopyTimeout);
   if (!status.ok() || copied) return status;
   return absl::DeadlineExceededError(StrCat("the new replica gets no copy, because ", obstacle));
+}
+
+absl::Status Operations::AwaitInSync(const std::vector<NodeInfo>& members) {
+  if (environment_.rehearses) return absl::OkStatus();
+  std::vector<std::string> lagging;
+  const absl::Status status = WaitUntil("the copying", [&](const ClusterView& view) {
+    lagging.clear();
+    for (const NodeInfo& member : members) {
+      const ShardInfo* const shard = view.map->ShardOf(member.id);
+      // No wait helps a replica that lacks a required module.
+      if (shard == nullptr || !view.StateOf(member.id).lacked_modules.empty()) continue;
+      if (view.LacksSyncedWrites(*shard, member.id)) lagging.push_back(AddressOf(member));
+    }
+    return lagging.empty();
+  });
+  if (!absl::IsDeadlineExceeded(status) || lagging.empty()) return status;
+  for (const std::string& replica : lagging) {
+    environment_.Report(
+        "copy",
+        StrCat("warning: ", replica, " is not in sync. It cannot take over until it catches up."));
+  }
+  return absl::OkStatus();
 }
 
 absl::Status Operations::CheckCopySurvives(const NodeId& node) {

@@ -1,5 +1,7 @@
 #include "admin/operations/operations.h"
 
+#include <algorithm>
+
 #include "admin/view/testing/fake_control.h"
 #include "admin/view/testing/test_view.h"
 #include "gmock/gmock.h"
@@ -192,6 +194,62 @@ TEST_F(OperationsTest, AddNodeSaysWhyAReplicaGetsNoCopyAndEnds) {
   cancel_at_ = now_ + 2 * kSettleTimeout;
   EXPECT_TRUE(absl::IsCancelled(Make(control).AddNode({"127.0.0.1", 7001}, "127.0.0.1:7000")));
   EXPECT_EQ(reports_.back().text, "no copy after 120 s");
+}
+
+// All shards are synced, and their replicas enter the in-sync sets only after `delay_`.
+class LateInSyncControl : public FakeControl {
+ public:
+  LateInSyncControl(const std::string& slots, const absl::Time& now)
+      : FakeControl(TestMapData({slots})), clock_(now), start_(now) {
+    reachable_ = {TestMapData({"", ""}).nodes[1]};
+  }
+
+  absl::StatusOr<ClusterView> View() override {
+    ClusterView view = *FakeControl::View();
+    slots::SlotMapData data = view.map->data();
+    for (slots::ShardInfo& shard : data.shards) {
+      view.synced_shards.push_back(shard.id);
+      shard.in_sync.clear();
+      if (Elapsed() >= delay_) shard.in_sync = shard.replicas;
+      shard.in_sync.push_back(shard.primary);
+      std::ranges::sort(shard.in_sync);
+    }
+    view.map = TestMap(data);
+    view.nodes.back().lacked_modules = lacked_by_replica_;
+    return view;
+  }
+  absl::Duration Elapsed() const { return clock_ - start_; }
+
+  absl::Duration delay_ = absl::InfiniteDuration();
+  std::vector<std::string> lacked_by_replica_;
+
+ private:
+  const absl::Time& clock_;
+  const absl::Time start_;
+};
+
+TEST_F(OperationsTest, FormAndAddNodeWaitUntilTheReplicaOfASyncedShardIsInSync) {
+  for (const bool form : {true, false}) {
+    LateInSyncControl control(form ? "" : "0-16383", now_);
+    control.delay_ = absl::Seconds(10);
+    const NodeAddress node{"127.0.0.1", 7001};
+    EXPECT_EQ(form ? Make(control).Form({node}, 1) : Make(control).AddNode(node, "127.0.0.1:7000"),
+              absl::OkStatus());
+    EXPECT_EQ(absl::ToInt64Seconds(control.Elapsed()), 10);
+  }
+}
+
+TEST_F(OperationsTest, AddNodeWarnsOfAReplicaThatStaysOutOfSync) {
+  LateInSyncControl control("0-16383", now_);
+  ASSERT_EQ(Make(control).AddNode({"127.0.0.1", 7001}, "127.0.0.1:7000"), absl::OkStatus());
+  EXPECT_THAT(reports_.end()[-2].text, HasSubstr("warning: 127.0.0.1:7001 is not in sync"));
+}
+
+TEST_F(OperationsTest, AddNodeDoesNotWaitForAReplicaThatLacksARequiredModule) {
+  LateInSyncControl control("0-16383", now_);
+  control.lacked_by_replica_ = {"values"};
+  ASSERT_EQ(Make(control).AddNode({"127.0.0.1", 7001}, "127.0.0.1:7000"), absl::OkStatus());
+  EXPECT_LT(control.Elapsed(), absl::Seconds(10));
 }
 
 TEST_F(OperationsTest, AddedNodeIsAMemberWithoutSlots) {
