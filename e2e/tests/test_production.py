@@ -77,6 +77,15 @@ class ProductionPageTest(E2eTest):
         self.assertEqual(self.machines.attempt(user.format("console", "rebalance --roles"))[0], 4)
         self.shell(user.format("backup", "backup now --to $PWD/backups"))
 
+    def test_a_sentinel_client_learns_the_other_hosts(self):
+        asked = self.machines.endpoint(self.hosts[0], 27000)
+        with asked.connect() as connection:
+            connection.call("HELLO", 3)
+            listed = connection.call("SENTINEL", "SENTINELS", "any")
+        ports = {f"{host}:{port}" for host in self.hosts[:3] for port in (27000, 27001)}
+        self.assertEqual({f"{one[b'ip'].decode()}:{int(one[b'port'])}" for one in listed},
+                         ports - {asked.address})
+
     def test_every_port_speaks_tls_and_no_secret_is_exposed(self):
         app = self.machines.endpoint(self.hosts[0])
         ports = re.findall(r"\S+:(\d+) ", self.shell(f"ssh {app.host} ss -Hltn"))

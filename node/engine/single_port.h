@@ -51,6 +51,8 @@ class SinglePort {
   virtual bool HasMajority() const = 0;
   // The number of members besides this node, dead ones included.
   virtual size_t OtherMembers() const = 0;
+  // The IP at which the other members reach this node. Valid during the current request.
+  virtual std::string_view OwnIp() const = 0;
 
   // Decides whether a request that uses a database runs on this node now. RefusalCode::kRelay
   // means that it does not. REQUIRES: the client is resolved.

@@ -40,6 +40,7 @@ class NoRelay : public SinglePort {
   bool KnowsTenants() const override { return true; }
   bool HasMajority() const override { return true; }
   size_t OtherMembers() const override { return 0; }
+  std::string_view OwnIp() const override { return ""; }
   void SendFile(Client&) override {}
   void NoteService(std::string_view) override {}
   Verdict Admit(Request&) override { return std::nullopt; }

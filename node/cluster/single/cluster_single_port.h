@@ -71,6 +71,7 @@ class ClusterSinglePort final : public SinglePort {
   bool KnowsTenants() const override;
   bool HasMajority() const override { return state_.picture().has_majority; }
   size_t OtherMembers() const override { return state_.picture().peers.size(); }
+  std::string_view OwnIp() const override { return state_.own_info().ip; }
   Verdict Admit(Request& request) override { return admission_.Admit(request); }
   void Relay(const Request& request) override;
   bool RelaysMore(const Client& client) const override { return relay_.RelaysMore(client); }

@@ -119,8 +119,7 @@ AllNodes::Answer AnswerSentinels(const Engine& engine, Args request) {
   if (request.size() != 1) return {};
   const int64_t port = request[0] == kOverTls ? config.single_tls_port : config.single_port;
   if (port == 0) return {};
-  // A member without cluster-announce-ip announces this address on the bus too.
-  const SentinelAddress address = WithDirectives(config, "127.0.0.1", StrCat(port));
+  const SentinelAddress address = WithDirectives(config, engine.single_port->OwnIp(), StrCat(port));
   return {address.ip, address.port, SentinelId(engine)};
 }
 
