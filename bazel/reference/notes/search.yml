@@ -26,7 +26,8 @@ commands:
       `FIRST_VALUE` without `BY` takes the lowest key. A missing value in an expression is null.
   FT.INFO:
     - >-
-      The figures about RediSearch's own structures are 0.
+      The figures about RediSearch's own structures are 0, as are `number_of_uses` and
+      `dialect_stats`.
   FT.DROPINDEX:
     - >-
       `DD` needs write permission for all prefixes, and begins only if all shards answer. If a shard
