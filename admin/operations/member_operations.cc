@@ -153,9 +153,7 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
   if (!before.ok()) return before.status();
   std::optional<ShardId> shard;
   if (!replica_of.empty()) {
-    const absl::StatusOr<ShardId> found = FindShard(*before->map, replica_of);
-    if (!found.ok()) return found.status();
-    shard = *found;
+    ASSIGN_OR_RETURN(shard, FindShard(*before->map, replica_of));
   }
   ASSIGN_OR_RETURN(const NodeInfo joined, AdmitNode(control_, environment_, node));
   if (auto status = CloseBus(); !status.ok()) return status;
@@ -169,7 +167,7 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     if (auto status = CheckMayFollow(joined.id, *shard); !status.ok()) return status;
   }
   if (auto status = MakeReplica(joined.id, *shard); !status.ok()) return status;
-  RETURN_IF_ERROR(AwaitInSync({joined}));
+  RETURN_IF_ERROR(AwaitInSync(control_, environment_, {joined}));
   environment_.Report("done", StrCat(ToText(node), " is a replica and has a copy"), true);
   return absl::OkStatus();
 }
@@ -203,8 +201,7 @@ absl::Status Operations::RebalanceRoles(bool allow_fewer_copies) {
 
 absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
   environment_.Report("replicas", "making it a replica");
-  if (auto status = control_.AssignReplicas({{node, shard}}, kStepTimeout); !status.ok())
-    return status;
+  RETURN_IF_ERROR(control_.AssignReplicas({{node, shard}}, kStepTimeout));
   environment_.Report("copy", "waiting until it has a copy");
   const absl::Time start = environment_.now();
   absl::Time reported = start;
@@ -229,10 +226,11 @@ absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
   return absl::DeadlineExceededError(StrCat("the new replica gets no copy, because ", obstacle));
 }
 
-absl::Status Operations::AwaitInSync(const std::vector<NodeInfo>& members) {
-  if (environment_.rehearses) return absl::OkStatus();
+absl::Status AwaitInSync(ClusterControl& control, const OperationEnvironment& environment,
+                         const std::vector<NodeInfo>& members) {
+  if (environment.rehearses) return absl::OkStatus();
   std::vector<std::string> lagging;
-  const absl::Status status = WaitUntil("the copying", [&](const ClusterView& view) {
+  const auto all_in_sync = [&](const ClusterView& view) {
     lagging.clear();
     for (const NodeInfo& member : members) {
       const ShardInfo* const shard = view.map->ShardOf(member.id);
@@ -241,12 +239,13 @@ absl::Status Operations::AwaitInSync(const std::vector<NodeInfo>& members) {
       if (view.LacksSyncedWrites(*shard, member.id)) lagging.push_back(AddressOf(member));
     }
     return lagging.empty();
-  });
+  };
+  const absl::Status status =
+      AwaitView(control, environment, "the copying", all_in_sync, kSettleTimeout);
   if (!absl::IsDeadlineExceeded(status) || lagging.empty()) return status;
   for (const std::string& replica : lagging) {
-    environment_.Report(
-        "copy",
-        StrCat("warning: ", replica, " is not in sync. It cannot take over until it catches up."));
+    environment.Report("copy", StrCat("warning: ", replica,
+                                      " is not in sync. It cannot take over until it catches up."));
   }
   return absl::OkStatus();
 }

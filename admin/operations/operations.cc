@@ -223,7 +223,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
   if (replicas_made > 0) {
     environment_.Report("copy", "waiting until the replicas have copies");
     if (status = WaitUntil("the copying", &AllHaveCopies); !status.ok()) return status;
-    RETURN_IF_ERROR(AwaitInSync(parts->nodes));
+    RETURN_IF_ERROR(AwaitInSync(control_, environment_, parts->nodes));
   }
   const std::string with =
       replicas_made == 0 ? "" : StrCat(" and ", Counted(replicas_made, "replica"));

@@ -99,9 +99,6 @@ class Operations {
   absl::Status AssignSlots(const Parts& parts);
   // And waits until it has a copy. Fails if a known obstacle lasts for kSettleTimeout.
   absl::Status MakeReplica(const slots::NodeId& node, const slots::ShardId& shard);
-  // Waits until the replicas of synced shards among `members` are in sync, so that they can take
-  // over. A replica that still lags after kSettleTimeout causes only a warning.
-  absl::Status AwaitInSync(const std::vector<slots::NodeInfo>& members);
   // OK if no keys are lost when the member discards its data or leaves the cluster.
   absl::Status CheckCopySurvives(const slots::NodeId& node);
   // OK if the member may become a replica of `shard`, which discards the keys that it has now.
@@ -128,6 +125,11 @@ class Operations {
   const OperationEnvironment environment_;
   PlanRunner runner_{control_, environment_};
 };
+
+// Waits until the replicas of synced shards among `members` are in sync, so that they can take
+// over. A replica that still lags after kSettleTimeout causes only a warning.
+absl::Status AwaitInSync(ClusterControl& control, const OperationEnvironment& environment,
+                         const std::vector<slots::NodeInfo>& members);
 
 }  // namespace slotmesh::admin
 
