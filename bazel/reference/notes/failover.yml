@@ -22,7 +22,7 @@ directives:
       A replica leaves the in-sync set if it lags for a node timeout, or is disconnected for a third
       of that (at least 500 ms). It leaves at once if it is both disconnected and suspected.
     - >-
-      A new replica enters the set up to about a second after its first copy. `slotmesh create` and
+      A new replica enters the set about 200 ms after its first copy. `slotmesh create` and
       `slotmesh add-node --replica-of` wait for that, and give up with a warning after a minute.
     - >-
       A primary that is replaced while replies wait closes those connections. Reads from replicas

@@ -36,6 +36,7 @@ void InSync::Take(const Decided& decided, int64_t now_ms) {
     told_ = 0;
     new_tenure_ = true;
   }
+  if (decided.replicas != decided_.replicas) replicas_changed_ = true;
   decided_ = decided;
   std::erase_if(records_, [this](const auto& item) {
     return !IsReplica(item.first) && !IsBound(item.first);
@@ -50,7 +51,11 @@ void InSync::Take(const Decided& decided, int64_t now_ms) {
 }
 
 void InSync::OnProgress(const NodeBoot& process, uint64_t offset, int64_t now_ms) {
-  if (!decided_.primary || !(IsReplica(process) || IsBound(process))) return;
+  if (!decided_.primary) return;
+  if (!IsReplica(process) && !IsBound(process)) {
+    ignored_ack_ = true;
+    return;
+  }
   Record& record = records_[process];
   record.spoke = true;
   record.gone_since_ms = 0;
@@ -165,8 +170,10 @@ void InSync::FindJoining(int64_t now_ms) {
 std::optional<ledger::Change> InSync::Step(const Settings& settings, uint64_t data_offset,
                                            int64_t now_ms) {
   const bool begins = std::exchange(new_tenure_, false);
+  const bool asks_again = std::exchange(replicas_changed_, false) && ignored_ack_;
   // A question advances the offset. A restarted replica could then not resume from its file.
-  wants_acks_ = begins && decided_.primary;
+  wants_acks_ = (begins || asks_again) && decided_.primary;
+  if (wants_acks_) ignored_ack_ = false;
   if (!decided_.primary) return std::nullopt;
   // An earlier primary may have told of all that this one came with.
   told_ = std::max(told_, begins ? data_offset : std::min(safe_offset_, data_offset));

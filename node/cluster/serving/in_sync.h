@@ -128,6 +128,10 @@ class InSync {
   uint64_t safe_offset_ = 0;
   bool wants_acks_ = false;
   bool new_tenure_ = false;  // Nothing is known yet of those who are connected.
+  // A new replica's first ACK can precede the map that names it, and its next one takes a second.
+  // So after an ignored ACK, Step() asks for another one when the shard's replicas change.
+  bool ignored_ack_ = false;
+  bool replicas_changed_ = false;  // Since the last Step().
 };
 
 }  // namespace slotmesh::node

@@ -341,6 +341,26 @@ TEST_F(InSyncTest, Safety16AnotherTenureKnowsNothingOfWhatWasAcknowledged) {
   EXPECT_TRUE(in_sync_.wants_acks());
 }
 
+TEST_F(InSyncTest, AReplicaWhoseAckPrecededTheMapIsAskedOnceWhenTheMapNamesIt) {
+  const NodeBoot early = ProcessOf('d');
+  Rest(200);
+  in_sync_.OnProgress(early, 0, now_);
+  Rest(100);
+  EXPECT_FALSE(in_sync_.wants_acks()) << "its answer would be ignored too";
+  decided_.replicas.push_back(early);
+  Take();
+  Rest(100);
+  EXPECT_TRUE(in_sync_.wants_acks());
+  in_sync_.OnProgress(early, 0, now_);
+  EXPECT_EQ(Proposed(), (std::vector{kSelf, kB, early}));
+  Commit({kSelf, kB, early});
+
+  decided_.replicas.push_back(ProcessOf('e'));
+  Take();
+  Rest(100);
+  EXPECT_FALSE(in_sync_.wants_acks()) << "no ACK of this replica was ignored";
+}
+
 TEST_F(InSyncTest, InAsyncModeTheSetIsKeptToo) {
   settings_.synced = false;
   decided_.synced = false;
