@@ -11,8 +11,10 @@
 namespace slotmesh::admin {
 namespace {
 
-const slots::NodeInfo* FindByAddress(const slots::SlotMap& map, const NodeAddress& address) {
-  for (const slots::NodeInfo& node : map.data().nodes) {
+const slots::NodeInfo* FindByAddress(const ClusterView& view, const NodeAddress& address,
+                                     bool even_failed) {
+  for (const slots::NodeInfo& node : view.map->data().nodes) {
+    if (!even_failed && view.StateOf(node.id).health == NodeHealth::kFailed) continue;
     const bool same = node.ip == address.host || node.hostname == address.host;
     if (same && (node.port == address.port || node.tls_port == address.port)) return &node;
   }
@@ -65,7 +67,8 @@ absl::StatusOr<slots::NodeInfo> AdmitNode(ClusterControl& control,
   RETURN_IF_ERROR(JoinNode(control, environment, node));
   slots::NodeInfo joined;
   const auto is_member = [&](const ClusterView& now) {
-    const slots::NodeInfo* member = FindByAddress(*now.map, node);
+    // The join may bring a failed member back, which a rehearsal cannot show.
+    const slots::NodeInfo* member = FindByAddress(now, node, /*even_failed=*/environment.rehearses);
     // It may call itself by another address than the user does.
     for (const slots::NodeInfo& each : now.map->data().nodes) {
       if (member == nullptr && before.map->FindNode(each.id) == nullptr) member = &each;

@@ -15,7 +15,8 @@ absl::Status JoinNode(ClusterControl& control, const OperationEnvironment& envir
 // Neither waits for the outcome nor reports a failure.
 void BeginJoin(ClusterControl& control, const NodeAddress& node);
 
-// Reports the join to a formed cluster, performs it, and waits until the node has a role.
+// Reports the join to a formed cluster, performs it, and waits until the node has a role. For a
+// member that counts as failed, it waits until the member is back.
 absl::StatusOr<slots::NodeInfo> AdmitNode(ClusterControl& control,
                                           const OperationEnvironment& environment,
                                           const NodeAddress& node);

@@ -158,8 +158,9 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
   ASSIGN_OR_RETURN(const NodeInfo joined, AdmitNode(control_, environment_, node));
   if (auto status = CloseBus(); !status.ok()) return status;
   if (!shard.has_value()) {
-    const char* const next =
-        joined.arbiter ? "" : "; it owns no slots yet (next: slotmesh rebalance)";
+    const ShardInfo* const own = before->map->ShardOf(joined.id);
+    const bool has_work = joined.arbiter || (own != nullptr && !own->slots.empty());
+    const char* const next = has_work ? "" : "; it owns no slots yet (next: slotmesh rebalance)";
     environment_.Report("done", StrCat(ToText(node), " is a member", next), true);
     return absl::OkStatus();
   }

@@ -260,6 +260,16 @@ TEST_F(OperationsTest, AddedNodeIsAMemberWithoutSlots) {
   EXPECT_THAT(reports_.back().text, HasSubstr("slotmesh rebalance"));
 }
 
+TEST_F(OperationsTest, AddNodeOfAFailedMemberSucceedsOnlyOnceItIsBack) {
+  FakeControl control(TestMapData({"0-8191", "8192-16383"}));
+  control.reachable_ = {control.data_.nodes[1]};
+  control.health_[TestNode(2)] = NodeHealth::kFailed;
+  EXPECT_TRUE(absl::IsDeadlineExceeded(Make(control).AddNode({"127.0.0.1", 7001}, "")));
+  control.health_.clear();
+  ASSERT_EQ(Make(control).AddNode({"127.0.0.1", 7001}, ""), absl::OkStatus());
+  EXPECT_EQ(reports_.back().text, "127.0.0.1:7001 is a member");
+}
+
 TEST_F(OperationsTest, ReshardMovesInPartsAndReports) {
   FakeControl control(TestMapData({"0-8191", "8192-16383"}));
   ASSERT_EQ(Make(control).Reshard("127.0.0.1:7001", 1300, {"1111"}, false), absl::OkStatus());
