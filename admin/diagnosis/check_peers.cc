@@ -77,7 +77,8 @@ void CheckCredentials(const ClusterView& view, Findings* out) {
                   .advice =
                       "Give all members the same cluster-secret, and certificates that all of them "
                       "trust. Their clocks must agree within two minutes. A node that has started "
-                      "with an empty directory needs slotmesh add-node."});
+                      "with an empty directory, or was down when the cluster got its first "
+                      "password, needs slotmesh add-node."});
 }
 
 void CheckSplit(const ClusterView& view, Findings* out) {

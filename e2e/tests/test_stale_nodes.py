@@ -189,6 +189,36 @@ class OnlySharedPasswordTest(StaleNodeTest):
     def test_an_emptied_member_locks_with_an_agreed_secret(self) -> None:
         self.rejoin_after_losing_the_directory({})
 
+    def miss_the_first_password(self) -> Node:
+        """Returns a running member that lacks the agreed secret, and has the key `a`."""
+        *others, away = self.form()
+        away.call("SET", "a", "kept")
+        away.stop()
+        wait_until(lambda: self.tool("config", "set", "timeout", 77), SECONDS, "a leader decides")
+        self.share_password()
+        secrets = [Path(node.folder, "nodes.conf.secret") for node in others]
+        wait_until(lambda: all("required yes" in file.read_text() for file in secrets), SECONDS,
+                   "the others require a secret")
+        away.start()
+        wait_until(lambda: "first password" in self.tool("check", code=1), SECONDS,
+                   "check names the cause", pause=0.2)
+        return away
+
+    def await_return(self, node: Node) -> None:
+        client = wait_until(lambda: self.log_in(node, "default", "shared"), SECONDS,
+                            "it has the password")
+        wait_until(lambda: client.call("GET", "a") == b"kept", SECONDS, "it serves its key")
+
+    def test_cluster_meet_brings_back_a_member_that_missed_the_first_password(self) -> None:
+        away = self.miss_the_first_password()
+        self.nodes[0].call("CLUSTER", "MEET", away.host, away.port)
+        self.await_return(away)
+
+    def test_add_node_brings_back_a_member_that_missed_the_first_password(self) -> None:
+        away = self.miss_the_first_password()
+        self.assertNotIn("owns no slots", self.tool("add-node", away.address))
+        self.await_return(away)
+
     def test_an_older_copy_of_the_shared_file_admits_nobody(self) -> None:
         first, *others = self.form()
         self.tool("config", "set", "timeout", 77)

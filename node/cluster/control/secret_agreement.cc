@@ -314,8 +314,8 @@ absl::Status SecretAgreement::OnFetched(absl::Time now, const absl::StatusOr<std
   if (refused && !std::exchange(fetch_refusal_noted_, true)) {
     Note(
         "The other members require a secret that they agreed on without this node, and they accept "
-        "none of its passwords. Set masterauth here to the password of a user who may run CONFIG "
-        "there, or send CLUSTER MEET with this node's address to one of them.");
+        "none of its passwords. Send CLUSTER MEET with this node's address to one of them, or "
+        "restart this node with masterauth set to the password of a user who may run CONFIG.");
   }
   if (!answer.ok() || secret_.required) return absl::OkStatus();
   const absl::StatusOr<Introduced> theirs = DecodeIntroduced(*answer);
@@ -439,15 +439,17 @@ absl::StatusOr<std::string> SecretAgreement::AnswerIntroduction(const Own& own,
   const absl::StatusOr<Introduction> asker = DecodeIntroduction(payload);
   if (!asker.ok()) return asker.status();
   if (!IsUsable(asker->secret)) return absl::InvalidArgumentError("a secret too short");
-  if (own.view->members.empty()) {
+  const bool member = asker->log == own.log;
+  const bool missed_it = member && asker->secret.required && !secret_.required;
+  // A restarted member that has missed the secret gets no view until it has the secret.
+  if (own.view->members.empty() && !missed_it) {
     return absl::UnavailableError("this node knows nothing of its cluster yet");
   }
   if (secret_.required && !proven) {
     return absl::UnauthenticatedError("this node's bus asks for the cluster secret");
   }
-  const bool member = asker->log == own.log;
-  const bool yields = member ? asker->secret.required && !secret_.required
-                             : IsAlone(own) && (!asker->alone || IsBetter(asker->secret, secret_));
+  const bool yields =
+      member ? missed_it : IsAlone(own) && (!asker->alone || IsBetter(asker->secret, secret_));
   if (yields) {
     *disk = Take(asker->secret.required ? asker->secret : AgreedSecret{secret_.secret, false});
     if (!disk->ok()) return *disk;

@@ -323,10 +323,27 @@ TEST_F(SecretAgreementTest, ADeadMemberDoesNotKeepTheBusOpenAndFetchesTheSecretW
   hosts_[2].password = "another";
   Run(absl::Seconds(30));
   EXPECT_EQ(hosts_[2].secret(), AgreedSecret());
-  EXPECT_THAT(hosts_[2].notes, testing::ElementsAre(HasSubstr("Set masterauth")));
+  EXPECT_THAT(hosts_[2].notes, testing::ElementsAre(HasSubstr("Send CLUSTER MEET")));
   hosts_[2].password = "same";
   Run(absl::Seconds(7));
   EXPECT_TRUE(AllRequire());
+}
+
+TEST_F(SecretAgreementTest, ARestartedMemberWithoutAViewTakesTheSecretOnlyFromItsOwnCluster) {
+  Make({0, 0, 0});
+  const SecretAgreement::Own own = OwnOf(2);
+  views_[2] = {};
+  const auto introduce = [&](int cluster, const AgreedSecret& secret) {
+    const std::string payload = Encode(Introduction{.log = LogOf(cluster), .secret = secret});
+    absl::Status disk;
+    return hosts_[2].agreement->AnswerIntroduction(own, payload, /*proven=*/true, &disk).status();
+  };
+  const AgreedSecret agreed{std::string(32, 'b'), true};
+  EXPECT_TRUE(absl::IsUnavailable(introduce(1, agreed)));
+  EXPECT_EQ(hosts_[2].secret(), AgreedSecret());
+  EXPECT_EQ(introduce(0, agreed), absl::OkStatus());
+  EXPECT_TRUE(absl::IsUnavailable(introduce(0, {std::string(32, 'a'), true})));
+  EXPECT_EQ(hosts_[2].secret(), agreed);
 }
 
 TEST_F(SecretAgreementTest, AReturningMemberCannotReplaceASecretThatADeadOneRequires) {
