@@ -224,6 +224,14 @@ class AddressesTest(E2eTest):
                          rf"127\.0\.1\.2:{unused.port + 10000}: .*(refused|failed to connect)"
                          r".*cluster-bind.*cluster-secret")
 
+    def test_create_names_cluster_bind_if_only_the_client_ports_answer(self):
+        nodes = self.nodes("127.0.1.1", "127.0.1.2", "127.0.1.3")
+        for node in nodes:
+            del node.options["cluster-bind"]
+            node.start()
+        with self.assertRaisesRegex(AssertionError, "(?s)the bus at 127.0.1.1.*set cluster-bind"):
+            run([self.settings.cli_binary, "create", *(node.address for node in nodes)])
+
 
 class LoneNodeTest(E2eTest):
     def test_a_node_alone_does_not_send_clients_to_its_loopback_address(self):

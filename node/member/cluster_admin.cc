@@ -247,7 +247,8 @@ absl::Status Admin::Meet(const std::string& host, uint16_t port, uint16_t bus_po
   }
   return absl::DeadlineExceededError(
       StrCat("the node at ", host, ":", port,
-             " did not join in time: is it up, in cluster mode, and with the same secret?"));
+             " did not join in time: check that it runs in cluster mode, with the same secret and "
+             "a reachable cluster-bind"));
 }
 
 absl::Status Admin::Forget(const slots::NodeId& node, absl::Duration timeout) {
