@@ -43,6 +43,9 @@ findings:
       With asynchronous replication, a replica is not promoted after 40 s without its link
       (`cluster-replica-validity-factor` node timeouts plus `repl-ping-replica-period`). For an
       in-sync replica, time without a live primary or a quorum does not count.
+    - >-
+      With synced writes, only an in-sync replica is promoted. After `CLUSTER REPLICATE`, wait for
+      the primary's `in_sync_copies` to rise, which follows `master_link_status:up`.
   disk-failing:
     - >-
       Each member reserves 1 MiB so that the ledger works on a full disk. Libraries and users may
