@@ -20,7 +20,10 @@ class Thread:
 
 
 def threads_of(pid: int) -> list[Thread]:
-    """The threads by id. A thread that ends during the call may be missing."""
+    """The threads by id. A thread that ends during the call may be missing.
+
+    The main thread has the id `pid`. It need not be the first, because ids wrap at pid_max.
+    """
     threads = []
     for task in sorted(map(int, os.listdir(f"/proc/{pid}/task"))):
         folder = Path(f"/proc/{pid}/task/{task}")

@@ -23,9 +23,10 @@ class IdleTest(E2eTest):
         cluster.form()
         for node in cluster.nodes:
             def has_only_its_own(pid=node.process.pid):
-                names = [thread.name for thread in threads_of(pid)]
-                self.assertEqual(POOLS.intersection(names), set())
-                return names.count(names[0]) == OWN_THREADS
+                names = {thread.id: thread.name for thread in threads_of(pid)}
+                self.assertEqual(POOLS.intersection(names.values()), set())
+                self.assertEqual(list(names.values()).count(names[pid]), OWN_THREADS, names)
+                return True
 
             wait_until(has_only_its_own, 10, f"the other threads of {node} have ended")
 
