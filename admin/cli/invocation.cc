@@ -98,6 +98,10 @@ int Invocation::Fail(const absl::Status& status) const {
     if (code == kExitUnreachable) code = kExitRefused;
     if (advice.empty())
       advice = "Check that --tls-ca names the authority of the node's certificate.";
+  } else if (advice.empty() && NeverReachedBus(status)) {
+    advice =
+        "Check that the node runs. Its bus listens on 127.0.0.1 by default. Across hosts, set "
+        "cluster-bind\nand the same cluster-secret on every node, and open the bus port.";
   } else if (advice.empty() && absl::IsDeadlineExceeded(status)) {
     advice =
         "The node may be stalled, or lack a majority, which slotmesh check shows. A requested "

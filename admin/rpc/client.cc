@@ -10,6 +10,7 @@
 
 #include <utility>
 
+#include "absl/strings/cord.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "admin/rpc/methods.h"
@@ -27,6 +28,8 @@ using google::protobuf::MessageLite;
 using grpc::internal::BlockingUnaryCall;
 using grpc::internal::ClientReaderFactory;
 using grpc::internal::RpcMethod;
+
+constexpr char kNeverReachedPayload[] = "slotmesh/never-reached-bus";
 
 // gRPC has only texts for this. A refusal of TLS 1.3 arrives as the end of the connection.
 bool IsRefusedHandshake(const absl::Status& error) {
@@ -99,8 +102,10 @@ class AdminClientImpl final : public AdminClient {
           " ended the TLS handshake: the caller's certificate must be from the cluster's CA, "
           "valid for clients and not expired, and the caller must trust that CA"));
     }
-    return {error.code(),
-            absl::StrCat("the bus at ", address_, " does not answer (", error.message(), ")")};
+    error = {error.code(),
+             absl::StrCat("the bus at ", address_, " does not answer (", error.message(), ")")};
+    if (!connected && !has_answered_) error.SetPayload(kNeverReachedPayload, absl::Cord());
+    return error;
   }
 
   absl::Status CallOnce(const std::string& path, const MessageLite& request, MessageLite* reply) {
@@ -174,6 +179,10 @@ absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& 
   auto channel = bus::CreateChannel(bus_address, auth->certificates().get(), arguments);
   return std::make_unique<AdminClientImpl>(bus_address, std::move(channel), auth, timeout,
                                            std::move(label));
+}
+
+bool NeverReachedBus(const absl::Status& error) {
+  return error.GetPayload(kNeverReachedPayload).has_value();
 }
 
 }  // namespace slotmesh::admin

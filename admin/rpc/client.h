@@ -71,6 +71,9 @@ absl::StatusOr<std::unique_ptr<AdminClient>> MakeAdminClient(const std::string& 
                                                              absl::Duration timeout,
                                                              CallerLabel label = {});
 
+// True for the error of such a client that has no connection, and has never had an answer.
+bool NeverReachedBus(const absl::Status& error);
+
 }  // namespace slotmesh::admin
 
 #endif  // SLOTMESH_ADMIN_RPC_CLIENT_H_

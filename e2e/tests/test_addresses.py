@@ -224,13 +224,17 @@ class AddressesTest(E2eTest):
                          rf"127\.0\.1\.2:{unused.port + 10000}: .*(refused|failed to connect)"
                          r".*cluster-bind.*cluster-secret")
 
-    def test_create_names_cluster_bind_if_only_the_client_ports_answer(self):
+    def test_the_tool_names_cluster_bind_if_only_the_client_ports_answer(self):
         nodes = self.nodes("127.0.1.1", "127.0.1.2", "127.0.1.3")
         for node in nodes:
             del node.options["cluster-bind"]
             node.start()
-        with self.assertRaisesRegex(AssertionError, "(?s)the bus at 127.0.1.1.*set cluster-bind"):
-            run([self.settings.cli_binary, "create", *(node.address for node in nodes)])
+        first, *others = (node.address for node in nodes)
+        advice = "(?s)the bus at 127.0.1.1.*set cluster-bind"
+        for words in (("create", first, *others), ("check", "--node", first),
+                      ("add-node", others[0], "--node", first)):
+            with self.assertRaisesRegex(AssertionError, advice):
+                run([self.settings.cli_binary, *words])
 
 
 class LoneNodeTest(E2eTest):

@@ -68,12 +68,6 @@ int FormCluster(const Invocation& cli, const CreateArguments& args) {
   }
   request.set_refuse_evictions(!cli.accepts_evictions);
   const int code = RunOrRehearse(cli, *session->client, request);
-  // The client ports have answered, so the likely cause is a bus that is out of reach.
-  if (code == kExitUnreachable) {
-    cli.environment.err(
-        "A node's bus listens on cluster-bind, which is 127.0.0.1 by default. Across hosts, set "
-        "cluster-bind\nand the same cluster-secret on every node, and open the bus port.\n");
-  }
   // In a smaller cluster, the member has waited for the others.
   if (code == kExitOk && !cli.dry_run && slots::IsLargeCluster(founders.size()))
     AwaitFounders(cli, founders, *open);
