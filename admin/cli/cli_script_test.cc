@@ -88,8 +88,10 @@ class ScriptRunner {
     node_->control().logs_ = {{1, absl::FromUnixSeconds(1'700'000'000), "notice", "ready"},
                               {2, absl::FromUnixMillis(1'700'000'001'500), "warning", "slow disk"}};
     for (int i = 1; i <= 2; ++i) {
-      others_.push_back(std::make_unique<FakeNode>(options_, TestMapData({""})));
       slots::NodeInfo info = TestMapData(std::vector<std::string>(8)).nodes[parts.size() - 1 + i];
+      FakeNodeOptions options = options_;
+      options.listed_id = info.id;
+      others_.push_back(std::make_unique<FakeNode>(options, TestMapData({""})));
       info.port = static_cast<uint16_t>(others_.back()->port());
       info.bus_port = static_cast<uint16_t>(others_.back()->bus_port());
       node_->control().reachable_.push_back(info);

@@ -82,8 +82,8 @@ TEST_F(CliTest, PasswordOfTheClientPort) {
 TEST_F(CliTest, FreshNodeNeedsNotHaveTheClustersLogin) {
   for (const char* user : {"", "admin"}) {
     FakeNode member({.password = "pw"}, TestMapData({"0-16383"}));
-    FakeNode fresh({}, TestMapData({""}));
     slots::NodeInfo info = TestMapData({"", ""}).nodes[1];
+    FakeNode fresh({.listed_id = info.id}, TestMapData({""}));
     info.port = static_cast<uint16_t>(fresh.port());
     info.bus_port = static_cast<uint16_t>(fresh.bus_port());
     member.control().reachable_.push_back(info);

@@ -11,14 +11,26 @@
 namespace slotmesh::admin {
 namespace {
 
-const slots::NodeInfo* FindByAddress(const ClusterView& view, const NodeAddress& address,
-                                     bool even_failed) {
-  for (const slots::NodeInfo& node : view.map->data().nodes) {
-    if (!even_failed && view.StateOf(node.id).health == NodeHealth::kFailed) continue;
-    const bool same = node.ip == address.host || node.hostname == address.host;
-    if (same && (node.port == address.port || node.tls_port == address.port)) return &node;
+bool HasAddress(const slots::NodeInfo& node, const NodeAddress& address) {
+  return (node.ip == address.host || node.hostname == address.host) &&
+         (node.port == address.port || node.tls_port == address.port);
+}
+
+// The member that `joiner` has become, or null. Only the id is certain, because a former member at
+// the same address counts as online until the node timeout.
+const slots::NodeInfo* FindJoiner(const NodeAddress& joiner, const slots::SlotMap& before,
+                                  const ClusterView& now, bool rehearses) {
+  // A rehearsal invents an id for a node that it cannot ask.
+  const bool by_id = rehearses ? now.map->FindNode(joiner.id) != nullptr : !joiner.id.is_zero();
+  const slots::NodeInfo* added = nullptr;
+  for (const slots::NodeInfo& node : now.map->data().nodes) {
+    const bool is_new = before.FindNode(node.id) == nullptr;
+    // The join may bring a failed member back, which a rehearsal cannot show.
+    if (!is_new && !rehearses && now.StateOf(node.id).health == NodeHealth::kFailed) continue;
+    if (by_id ? node.id == joiner.id : HasAddress(node, joiner)) return &node;
+    if (is_new) added = &node;
   }
-  return nullptr;
+  return by_id ? nullptr : added;  // It may call itself by another address than the user does.
 }
 
 absl::StatusOr<uint16_t> BusPortOf(const NodeAddress& node) {
@@ -67,12 +79,7 @@ absl::StatusOr<slots::NodeInfo> AdmitNode(ClusterControl& control,
   RETURN_IF_ERROR(JoinNode(control, environment, node));
   slots::NodeInfo joined;
   const auto is_member = [&](const ClusterView& now) {
-    // The join may bring a failed member back, which a rehearsal cannot show.
-    const slots::NodeInfo* member = FindByAddress(now, node, /*even_failed=*/environment.rehearses);
-    // It may call itself by another address than the user does.
-    for (const slots::NodeInfo& each : now.map->data().nodes) {
-      if (member == nullptr && before.map->FindNode(each.id) == nullptr) member = &each;
-    }
+    const slots::NodeInfo* const member = FindJoiner(node, *before.map, now, environment.rehearses);
     if (member != nullptr) joined = *member;
     // A node that joins just after its start creates its shard only afterwards.
     return joined.arbiter || !joined.shard.is_zero();

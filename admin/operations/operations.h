@@ -30,6 +30,7 @@ struct NodeAddress {
   std::string host;
   uint16_t port = 0;
   uint16_t bus_port = 0;  // 0: port + 10000.
+  slots::NodeId id;       // Zero if the caller does not know it.
 };
 std::string ToText(const NodeAddress& address);  // "host:port"
 

@@ -270,6 +270,20 @@ TEST_F(OperationsTest, AddNodeOfAFailedMemberSucceedsOnlyOnceItIsBack) {
   EXPECT_EQ(reports_.back().text, "127.0.0.1:7001 is a member");
 }
 
+TEST_F(OperationsTest, AddNodeTellsTheJoinerFromAnOnlineMemberAtItsAddress) {
+  FakeControl control(TestMapData({"0-16383", ""}));
+  const slots::NodeInfo former = control.data_.nodes[1];
+  slots::NodeInfo joiner = TestMapData({"", "", ""}).nodes[2];
+  joiner.port = former.port;
+  joiner.bus_port = former.bus_port;
+  const NodeAddress address{.host = "127.0.0.1", .port = joiner.port, .id = joiner.id};
+  control.reachable_ = {former};
+  EXPECT_TRUE(absl::IsDeadlineExceeded(Make(control).AddNode(address, "127.0.0.1:7000")));
+  control.reachable_ = {joiner};
+  ASSERT_EQ(Make(control).AddNode(address, "127.0.0.1:7000"), absl::OkStatus());
+  EXPECT_EQ(control.data_.shards[0].replicas, std::vector{joiner.id});
+}
+
 TEST_F(OperationsTest, ReshardMovesInPartsAndReports) {
   FakeControl control(TestMapData({"0-8191", "8192-16383"}));
   ASSERT_EQ(Make(control).Reshard("127.0.0.1:7001", 1300, {"1111"}, false), absl::OkStatus());

@@ -23,8 +23,10 @@ absl::StatusOr<NodeAddress> ReadAddress(const wire::Address& address) {
     return absl::InvalidArgumentError(
         StrCat("not a node's address: ", address.host(), ":", address.port()));
   }
+  const auto id = address.id().empty() ? slots::NodeId() : slots::NodeId::FromHex(address.id());
+  if (!id.has_value()) return absl::InvalidArgumentError(StrCat("not a node's id: ", address.id()));
   return NodeAddress{address.host(), static_cast<uint16_t>(address.port()),
-                     static_cast<uint16_t>(address.bus_port())};
+                     static_cast<uint16_t>(address.bus_port()), *id};
 }
 
 absl::StatusOr<std::vector<NodeAddress>> ReadAddresses(

@@ -181,18 +181,18 @@ absl::Status CheckCanReplicate(AdminClient& cluster, const std::string& node,
           ToText(*address), " CONFIG SET masterauth PASSWORD"));
 }
 
-absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const ConnectOptions& options,
-                                            std::string* id) {
+absl::StatusOr<wire::Address> LocateForJoin(const std::string& node,
+                                            const ConnectOptions& options) {
   const auto address = ParseHostPort(node);
   if (!address.ok()) return address.status();
   const auto location = AskLocation(*address, ForNewcomer(options), /*want_secret=*/false);
   if (!location.ok()) return location.status();
-  if (id != nullptr) *id = location->id;
   wire::Address result;
   // The asked member resolves nothing: names that mean this machine become its address.
   result.set_host(address->host == "localhost" ? "127.0.0.1" : address->host);
   result.set_port(address->port);
   result.set_bus_port(location->bus_port);
+  result.set_id(location->id);
   return result;
 }
 

@@ -78,10 +78,8 @@ absl::StatusOr<Session> ConnectTo(const HostPort& node, const ConnectOptions& op
 // Returns the options for a node that is about to join. It may not have the cluster's login yet.
 ConnectOptions ForNewcomer(ConnectOptions options);
 
-// Where the newcomer `node` has its bus, with the options' login and timeout. Stores its id in
-// *id, unless `id` is null.
-absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const ConnectOptions& options,
-                                            std::string* id = nullptr);
+// Asks the newcomer `node` for its id and its bus port, with the options' login and timeout.
+absl::StatusOr<wire::Address> LocateForJoin(const std::string& node, const ConnectOptions& options);
 
 // Warns on standard error if the user has given a password and the newcomer `node` needs none.
 void WarnIfOpen(const std::string& node, const ConnectOptions& options,

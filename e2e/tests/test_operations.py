@@ -1,6 +1,7 @@
 """What operators do to single nodes, while clients go on."""
 
 import json
+import shutil
 import unittest
 
 from harness.clients import Traffic
@@ -122,6 +123,18 @@ class OperationsTest(E2eTest):
         cluster.slotmesh("add-node", node.address, "--replica-of", primary.address)
         self.assertEqual(node.info("replication")["master_port"], str(primary.port))
         self.assertEqual(node.call("DBSIZE"), 1)
+
+    def test_an_emptied_replica_returns_before_its_former_id_has_failed(self):
+        cluster = self.cluster_of(3)
+        node = self.by_role(cluster, "replica")[0]
+        port = node.info("replication")["master_port"]
+        for words in (("replace-node", node.node_id(), node.address),
+                      ("add-node", node.address, "--replica-of", port)):
+            node.kill()
+            shutil.rmtree(node.folder)
+            node.start()
+            cluster.slotmesh(*words)
+            self.assertEqual(node.info("replication").get("master_port"), port, words)
 
     def test_survivors_decide_alone_when_the_majority_is_lost(self):
         options = {"cluster-node-timeout": node_timeout(1000)}

@@ -12,15 +12,15 @@ namespace {
 
 absl::StatusOr<wire::Address> EmptyAndLocate(const Invocation& cli, const ClusterClient& cluster,
                                              const std::string& address, bool accept_data_loss,
-                                             DryRun* rehearsed, std::string* id) {
+                                             DryRun* rehearsed) {
   uint64_t keys = 0;
   const absl::Status ready = PrepareJoiner(address, cli.connect, cluster.status(), accept_data_loss,
                                            cli.dry_run ? &keys : nullptr);
   if (!absl::IsUnauthenticated(ready)) RETURN_IF_ERROR(ready);
   if (keys > 0)
     rehearsed->steps.push_back(StrCat("remove ", Counted(keys, "key"), " from ", address));
-  return ready.ok() ? LocateForJoin(address, cli.connect, id)
-                    : LocateLockedJoiner(cli, cluster.status(), address, ready, id);
+  return ready.ok() ? LocateForJoin(address, cli.connect)
+                    : LocateLockedJoiner(cli, cluster.status(), address, ready);
 }
 
 }  // namespace
@@ -39,9 +39,8 @@ absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& c
     absl::Status tried = DryRun().Rehearse(cluster.entry(), joiner.request);
     if (absl::IsPermissionDenied(tried)) return tried;
   }
-  ASSIGN_OR_RETURN(
-      *joiner.request.mutable_node(),
-      EmptyAndLocate(cli, cluster, address, accept_data_loss, &joiner.rehearsed, &joiner.id));
+  ASSIGN_OR_RETURN(*joiner.request.mutable_node(),
+                   EmptyAndLocate(cli, cluster, address, accept_data_loss, &joiner.rehearsed));
   if (cli.dry_run) RETURN_IF_ERROR(joiner.rehearsed.Rehearse(cluster.entry(), joiner.request));
   return joiner;
 }
@@ -59,9 +58,8 @@ absl::Status ReadyJoiners(const Invocation& cli, const ClusterClient& cluster,
   for (const std::string& address : addresses) {
     if (request->replicas() > 0 && !primaries.empty())
       RETURN_IF_ERROR(CheckCanReplicate(cluster.entry(), address, *primaries.front(), cli.connect));
-    std::string id;
     ASSIGN_OR_RETURN(*request->add_nodes(),
-                     EmptyAndLocate(cli, cluster, address, accept_data_loss, rehearsed, &id));
+                     EmptyAndLocate(cli, cluster, address, accept_data_loss, rehearsed));
   }
   return cli.dry_run ? rehearsed->Rehearse(cluster.entry(), *request) : absl::OkStatus();
 }

@@ -12,7 +12,6 @@
 namespace slotmesh::admin {
 
 struct Joiner {
-  std::string id;
   wire::AddNodeRequest request;
   DryRun rehearsed;  // The steps of the join, with --dry-run.
 };

@@ -46,7 +46,7 @@ absl::Status CheckJoinerByBus(const HostPort& node, const wire::ClusterStatus& c
 absl::StatusOr<wire::Address> LocateLockedJoiner(const Invocation& cli,
                                                  const wire::ClusterStatus& cluster,
                                                  const std::string& node,
-                                                 const absl::Status& refusal, std::string* id) {
+                                                 const absl::Status& refusal) {
   ASSIGN_OR_RETURN(const HostPort joiner, ParseHostPort(node));
   ASSIGN_OR_RETURN(const Session member, cli.Connect());
   const std::string& user = cli.connect.login.user;
@@ -59,10 +59,12 @@ absl::StatusOr<wire::Address> LocateLockedJoiner(const Invocation& cli,
   route.bus = ToText({joiner.host, cli.environment.port_to_dial(static_cast<uint16_t>(bus_port))});
   route.secret_file.clear();
   route.secret = member.auth->secret();
-  absl::Status fit = CheckJoinerByBus(joiner, cluster, route, cli.environment, id);
+  wire::Address address;
+  absl::Status fit =
+      CheckJoinerByBus(joiner, cluster, route, cli.environment, address.mutable_id());
   if (absl::IsUnauthenticated(fit)) {
     route.secret.clear();  // A node gets an agreed secret only when it joins.
-    fit = CheckJoinerByBus(joiner, cluster, route, cli.environment, id);
+    fit = CheckJoinerByBus(joiner, cluster, route, cli.environment, address.mutable_id());
   }
   if (absl::IsUnauthenticated(fit)) {
     return absl::UnauthenticatedError(
@@ -71,7 +73,6 @@ absl::StatusOr<wire::Address> LocateLockedJoiner(const Invocation& cli,
                      "the cluster-secret that is in force, which a rotation changes"));
   }
   if (!fit.ok()) return absl::IsFailedPrecondition(fit) ? fit : refusal;
-  wire::Address address;
   address.set_host(joiner.host == "localhost" ? "127.0.0.1" : joiner.host);
   address.set_port(joiner.port);
   return address;

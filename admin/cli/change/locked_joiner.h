@@ -13,12 +13,11 @@ namespace slotmesh::admin {
 
 // Returns the address of `node` if it is empty, or is a member of `cluster` already. `refusal` is
 // the error of its client port. It stands if the cluster does not share the tool's user, if the
-// tool cannot use the bus, or if the node's bus is not at the default port. Stores the node's id in
-// *id.
+// tool cannot use the bus, or if the node's bus is not at the default port.
 absl::StatusOr<wire::Address> LocateLockedJoiner(const Invocation& cli,
                                                  const wire::ClusterStatus& cluster,
                                                  const std::string& node,
-                                                 const absl::Status& refusal, std::string* id);
+                                                 const absl::Status& refusal);
 
 }  // namespace slotmesh::admin
 

@@ -139,7 +139,8 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
     RETURN_IF_ERROR(cluster->entry().Change(joiner->request, on_progress));
     const auto now = cluster->entry().Status();
     if (!now.ok()) return now.status();
-    const auto joined = FindMember(*now, joiner->id);  // It may have the old node's address.
+    // The new node may have the old one's address.
+    const auto joined = FindMember(*now, joiner->request.node().id());
     if (!joined.ok()) return joined.status();
     const wire::Node* const leaving = FindById(*now, old.id());
     if (leaving != nullptr && IsPrimary(*leaving) && primary != nullptr) {

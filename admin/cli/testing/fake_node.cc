@@ -155,7 +155,7 @@ std::string FakeNode::Answer(const node::ReplyValue& request, bool* authenticate
   if (command == "CLUSTER INFO") return Bulk("cluster_enabled:1\r\ncluster_state:ok\r\n");
   if (command == "CLUSTER NODES") {
     return Bulk(StrCat(TestNode(2).ToHex(), " 127.0.0.1:1@2 master - 0 0 2 connected\n",
-                       TestNode(1).ToHex(), " 127.0.0.1:", port_, "@", bus_port(),
+                       options_.listed_id.ToHex(), " 127.0.0.1:", port_, "@", bus_port(),
                        ",host myself,master - 0 0 1 connected 0-16383\n"));
   }
   return "-ERR unknown command\r\n";

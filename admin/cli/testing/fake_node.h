@@ -30,6 +30,7 @@ struct FakeNodeOptions {
   bool tells_secret = true;  // CONFIG GET cluster-secret shows it.
   std::string password;
   bool cluster_enabled = true;
+  slots::NodeId listed_id = TestNode(1);  // Its own id in CLUSTER NODES.
 };
 
 // A loopback port that the test owns and on which no node answers.
