@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <optional>
 
+#include "admin/operations/copy_guard.h"
 #include "admin/operations/operations.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -65,10 +67,11 @@ absl::Duration Reconciler::Lay(const Declaration& declared, const ClusterView& v
   if (waits || step.kind == LayoutStep::Kind::kNone) return kInterval;
   // All nodes have joined, so the bus can close before the cluster has slots.
   const absl::Status closed = may_form ? control_.CloseBus(kSettleTimeout) : absl::OkStatus();
-  return Finish(step.text, closed.ok() || absl::IsUnimplemented(closed) ? Perform(step) : closed);
+  return Finish(step.text,
+                closed.ok() || absl::IsUnimplemented(closed) ? Perform(step, view) : closed);
 }
 
-absl::Status Reconciler::Perform(const LayoutStep& step) {
+absl::Status Reconciler::Perform(const LayoutStep& step, const ClusterView& view) {
   const auto cause = control_.Explain(CauseScope::kLayout, kDeclaredCause, {});
   Operations operations(control_, {.now = env_.now,
                                    .sleep = env_.sleep,
@@ -80,15 +83,18 @@ absl::Status Reconciler::Perform(const LayoutStep& step) {
       break;
     case LayoutStep::Kind::kReplicate:
       for (const auto& [node, shard] : step.replicas) {
+        RETURN_IF_ERROR(GuardLastCopy(control_, view, node));
         if (auto done = control_.AssignReplicas({{node, shard}}, kStepTimeout); !done.ok())
           return done;
       }
       break;
     case LayoutStep::Kind::kDetach:
+      RETURN_IF_ERROR(GuardLastCopy(control_, view, step.node.id));
       return control_.DetachMember(step.node);
     case LayoutStep::Kind::kPromote:
       return control_.PromoteMember(step.node, kDeclaredCause);
     case LayoutStep::Kind::kRemove:
+      RETURN_IF_ERROR(GuardLastCopy(control_, view, step.node.id));
       return control_.Forget(step.node.id, kStepTimeout);
     case LayoutStep::Kind::kRunPlan:
       return operations.RunPlan(step.plan, /*dry_run=*/false);

@@ -211,7 +211,10 @@ void CheckLiveness(const ClusterView& view, const NodeState& member, Findings* o
     const ShardInfo* const shard = view.map->ShardOf(member.id);
     finding.severity = Severity::kError;
     finding.state = State::kNodeDown;
-    finding.cause = StrCat(name, " has failed");
+    const slots::NodeInfo* const info = view.map->FindNode(member.id);
+    const bool replaced = info != nullptr && SharesAddress(*view.map, *info);
+    finding.cause =
+        StrCat(name, " has failed", replaced ? ", and another member has its address" : "");
     finding.consequence =
         shard == nullptr || shard->slots.empty()
             ? "It holds no slots, so no key is affected."

@@ -1,5 +1,4 @@
 // How findings name members, slots and commands.
-#include <algorithm>
 #include <utility>
 
 #include "admin/diagnosis/check_parts.h"
@@ -43,17 +42,9 @@ std::string Slotmesh(const ClusterView& view, std::string_view words) {
 
 std::string Slotmesh(const ClusterView& view, std::string_view verb, const slots::NodeId& member,
                      std::string_view flags) {
-  // A fresh node may have joined at a dead member's address. Then only the id tells them apart.
-  const std::string address = Address(view, member);
   const slots::NodeInfo* const named = view.map->FindNode(member);
-  const auto& nodes = view.map->data().nodes;
-  const bool ambiguous =
-      named != nullptr && std::any_of(nodes.begin(), nodes.end(), [&](const slots::NodeInfo& node) {
-        return node.id != member && node.port == named->port && node.tls_port == named->tls_port &&
-               node.ip == named->ip;
-      });
-  return Slotmesh(view, StrCat(verb, " ", ambiguous ? member.ToHex() : ShellWord(address),
-                               flags.empty() ? "" : " ", flags));
+  const std::string name = named != nullptr ? UniqueName(*view.map, *named) : Address(view, member);
+  return Slotmesh(view, StrCat(verb, " ", ShellWord(name), flags.empty() ? "" : " ", flags));
 }
 
 std::string AskMember(const ClusterView& view, std::string_view verb, const slots::NodeId& member) {

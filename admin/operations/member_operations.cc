@@ -6,6 +6,7 @@
 
 #include "admin/diagnosis/check.h"
 #include "admin/diagnosis/shard_health.h"
+#include "admin/operations/copy_guard.h"
 #include "admin/operations/eviction_guard.h"
 #include "admin/operations/join_node.h"
 #include "admin/operations/operations.h"
@@ -164,9 +165,9 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     environment_.Report("done", StrCat(ToText(node), " is a member", next), true);
     return absl::OkStatus();
   }
-  if (!accept_data_loss && before->map->FindNode(joined.id) != nullptr) {
-    if (auto status = CheckMayFollow(joined.id, *shard); !status.ok()) return status;
-  }
+  if (!accept_data_loss && before->map->FindNode(joined.id) != nullptr)
+    RETURN_IF_ERROR(CheckMayFollow(joined.id, *shard));
+  if (joined.shard != *shard) WarnOfLastReplica(*before->map, joined.id, environment_);
   if (auto status = MakeReplica(joined.id, *shard); !status.ok()) return status;
   RETURN_IF_ERROR(AwaitInSync(control_, environment_, {joined}));
   environment_.Report("done", StrCat(ToText(node), " is a replica and has a copy"), true);
@@ -260,7 +261,8 @@ absl::Status Operations::CheckCopySurvives(const NodeId& node) {
   };
   absl::StatusOr<ClusterView> view = control_.View();
   if (view.ok() && is_last_copy(*view)) view = SettledView();
-  if (!view.ok() || !is_last_copy(*view)) return view.status();
+  if (!view.ok()) return view.status();
+  if (!is_last_copy(*view)) return GuardLastCopy(control_, *view, node);
   const ShardInfo& shard = *view->map->ShardOf(node);
   const std::string name = AddressOf(*view->map->FindNode(node));
   return absl::FailedPreconditionError(
@@ -415,13 +417,12 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
   // A replica may have been promoted while that check waited.
   const absl::StatusOr<ClusterView> checked = control_.View();
   if (!checked.ok()) return checked.status();
-  if (IsPrimary(checked->map->ShardOf(node->id), node->id)) {
-    if (auto status = EmptyShard(*node, accept_data_loss); !status.ok()) return status;
-  }
+  if (IsPrimary(checked->map->ShardOf(node->id), node->id))
+    RETURN_IF_ERROR(EmptyShard(*node, accept_data_loss));
   RETURN_IF_ERROR(AwaitUploads(control_, environment_, *node, accept_data_loss));
   if (auto status = DealOutReplicas(*node); !status.ok()) return status;
   WarnOfLastReplica(*checked->map, node->id, environment_);
-  environment_.Report("remove", StrCat("taking ", AddressOf(*node), " out"));
+  environment_.Report("remove", StrCat("taking ", UniqueName(*view->map, *node), " out"));
   if (auto refused = control_.Forget(node->id, kStepTimeout); !refused.ok()) {
     // The leader of a declared cluster may have removed the member first. A node that removes
     // itself may learn of that before the answer, and then begins a log of its own.
@@ -435,7 +436,8 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
     return now.map->FindNode(node->id) == nullptr || now.myself == node->id;
   });
   if (!status.ok()) return status;
-  environment_.Report("done", StrCat(AddressOf(*node), " is no member any more"), true);
+  environment_.Report("done", StrCat(UniqueName(*view->map, *node), " is no member any more"),
+                      true);
   return absl::OkStatus();
 }
 

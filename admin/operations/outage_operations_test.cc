@@ -112,6 +112,34 @@ TEST_F(OutageOperations, TheLastReachableCopyLeavesOnlyIfTheLossIsAccepted) {
   EXPECT_EQ(Run().RemoveNode(NameOf(5), true), absl::OkStatus());
 }
 
+TEST_F(OutageOperations, TheLastCopyStaysBeforeTheFailureOfItsPrimaryIsDetected) {
+  AddReplicaTo(2);
+  control_.reachable_ = {control_.data_.nodes.back()};
+  control_.silent_ = {TestNode(2)};
+  const auto refusal = HasSubstr("7004 may have the only copy");
+  EXPECT_THAT(Message(Run().RemoveNode(NameOf(5))), refusal);
+  EXPECT_THAT(Message(Run().AddNode({"127.0.0.1", 7004}, NameOf(1))), refusal);
+
+  control_.silent_.clear();
+  const slots::BootId serving = control_.Shard(TestShard(2)).primary_boot;
+  control_.holdings_[TestNode(2)].boot = serving + 1;
+  EXPECT_THAT(Message(Run().RemoveNode(NameOf(5))), refusal);
+
+  control_.holdings_[TestNode(2)].boot = serving;
+  EXPECT_EQ(Run().AddNode({"127.0.0.1", 7004}, NameOf(1)), absl::OkStatus());
+  EXPECT_THAT(said_, HasSubstr("7001 is left without a replica"));
+}
+
+TEST_F(OutageOperations, AReplicaOfASilentPrimaryLeavesIfAnotherCopyAnswers) {
+  AddReplicaTo(2);
+  SlotsOf(1) |= std::exchange(SlotsOf(4), {});
+  ASSERT_EQ(control_.AssignReplicas({{TestNode(4), TestShard(2)}}, {}), absl::OkStatus());
+  control_.silent_ = {TestNode(2), TestNode(4)};
+  EXPECT_THAT(Message(Run().RemoveNode(NameOf(5))), HasSubstr("may have the only copy"));
+  control_.silent_.pop_back();
+  EXPECT_EQ(Run().RemoveNode(NameOf(5)), absl::OkStatus());
+}
+
 TEST_F(OutageOperations, ADeadReplicaIsRemovedWithoutTheFlag) {
   AddReplicaTo(2);
   Kill(2);

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "admin/diagnosis/shard_health.h"
+#include "admin/operations/copy_guard.h"
 #include "admin/operations/eviction_guard.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
@@ -20,7 +21,7 @@ struct Unrest {
 
 std::optional<Unrest> UnrestOf(const ClusterView& view, const slots::NodeInfo& member) {
   const NodeState& state = view.StateOf(member.id);
-  const std::string name = AddressOf(member);
+  const std::string name = UniqueName(*view.map, member);
   if (state.health != NodeHealth::kOnline)
     return Unrest{StrCat(name, " does not answer. Start it, or run: slotmesh remove-node ", name)};
   if (!state.lacked_modules.empty())
@@ -145,6 +146,10 @@ absl::Status RoleRunner::Perform(RoleStep::Kind kind, const slots::NodeInfo& mem
     };
     RETURN_IF_ERROR(AwaitRestOf(in_shard, kSettleTimeout));
     if (own->primary == member.id) RETURN_IF_ERROR(CheckHasNoKeys(member));
+    if (kind != RoleStep::Kind::kPromote) {
+      ASSIGN_OR_RETURN(const ClusterView rested, control_.View());
+      RETURN_IF_ERROR(GuardLastCopy(control_, rested, member.id));
+    }
   }
   const std::string name = AddressOf(member);
   absl::Status asked;

@@ -48,6 +48,8 @@ class AdminClientImpl final : public AdminClient {
         timeout_(timeout),
         label_(std::move(label)) {}
 
+  bus::Sender answerer() const override { return answerer_; }
+
  private:
   absl::Status CallInto(const Message& request, Message* reply) override {
     ASSIGN_OR_RETURN(const auto* const rpc, RpcFor(request, *reply, /*streams=*/false));
@@ -80,7 +82,8 @@ class AdminClientImpl final : public AdminClient {
   }
   absl::Status CheckAnswer(const std::string& proof, const grpc::ClientContext& context) {
     has_answered_ = true;
-    return bus::CheckAnswerer(auth_, bus::Sender(), proof, context).status();
+    ASSIGN_OR_RETURN(answerer_, bus::CheckAnswerer(auth_, bus::Sender(), proof, context));
+    return absl::OkStatus();
   }
 
   // gRPC's own messages for a member that does not answer name no address.
@@ -151,6 +154,7 @@ class AdminClientImpl final : public AdminClient {
   const absl::Duration timeout_;
   const CallerLabel label_;
   bool has_answered_ = false;
+  bus::Sender answerer_;
 };
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "absl/time/time.h"
 #include "admin/rpc/admin.pb.h"
 #include "gossip/bus/auth.h"
+#include "gossip/bus/frame.h"
 
 namespace slotmesh::admin {
 
@@ -49,6 +50,9 @@ class AdminClient {
   absl::StatusOr<wire::ClusterStatus> Status() {
     return Call<wire::ClusterStatus>(wire::StatusRequest());
   }
+
+  // The process that has last answered on the bus. All zeros if none has.
+  virtual bus::Sender answerer() const { return {}; }
 
  private:
   virtual absl::Status CallInto(const Message& request, Message* reply) = 0;

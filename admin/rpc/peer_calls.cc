@@ -20,25 +20,36 @@ absl::StatusOr<std::unique_ptr<AdminClient>> Dial(bus::Authenticator& auth, cons
   return MakeAdminClient(JoinHostPort(ip, bus_port), &auth, timeout);
 }
 
+// Stores the boot id of the answering process in *boot, unless `boot` is null.
 template <typename Reply>
 absl::StatusOr<Reply> Ask(bus::Authenticator& auth, const slots::NodeInfo& member,
-                          const AdminClient::Message& request) {
+                          const AdminClient::Message& request, slots::BootId* boot = nullptr) {
   const auto client = Dial(auth, member.ip, member.bus_port, kPeerCallTimeout);
   if (!client.ok()) return client.status();
-  return (*client)->Call<Reply>(request);
+  ASSIGN_OR_RETURN(Reply reply, (*client)->Call<Reply>(request));
+  const bus::Sender answerer = (*client)->answerer();
+  if (answerer.node != member.id)
+    return absl::UnavailableError("another node has taken the address of " + member.id.ToHex());
+  if (boot != nullptr) *boot = answerer.boot;
+  return reply;
 }
 
 }  // namespace
 
 absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::NodeInfo& member) {
-  const auto reply = Ask<wire::HoldingsReply>(auth, member, wire::HoldingsRequest());
+  slots::BootId boot = 0;
+  const auto reply = Ask<wire::HoldingsReply>(auth, member, wire::HoldingsRequest(), &boot);
   if (!reply.ok()) return reply.status();
   const auto unowned = slots::SlotSet::Parse(reply->unowned_slots());
   const auto stranded = slots::SlotSet::Parse(reply->stranded_slots());
   if (!unowned.has_value() || !stranded.has_value())
     return absl::DataLossError("its answer names invalid slots");
-  return Holdings{reply->keys(), reply->lost_on_restart(), *unowned, reply->backup_pending(),
-                  *stranded};
+  return Holdings{.keys = reply->keys(),
+                  .lost_on_restart = reply->lost_on_restart(),
+                  .unowned_slots = *unowned,
+                  .backup_pending = reply->backup_pending(),
+                  .stranded_slots = *stranded,
+                  .boot = boot};
 }
 
 absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeInfo& member) {

@@ -1,7 +1,8 @@
 // Questions that one member asks another member's Admin service while it runs an operation.
 //
 // Each call opens a connection and blocks for at most kPeerCallTimeout. A member of an older
-// release answers UNIMPLEMENTED. Thread-safe.
+// release answers UNIMPLEMENTED. The answer of another node at a member's address is an error.
+// Thread-safe.
 #ifndef SLOTMESH_ADMIN_RPC_PEER_CALLS_H_
 #define SLOTMESH_ADMIN_RPC_PEER_CALLS_H_
 

@@ -36,6 +36,7 @@ struct Holdings {
   slots::SlotSet unowned_slots;  // Slots without an owner of which it holds keys.
   bool backup_pending = false;   // It may have writes that the continuous backup has not stored.
   slots::SlotSet stranded_slots = {};  // See ClusterView.
+  slots::BootId boot = 0;              // Of the process that has answered. 0: unknown.
 };
 
 struct DatabaseSize {

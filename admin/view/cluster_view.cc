@@ -38,6 +38,17 @@ std::string AddressOf(const slots::NodeInfo& node) {
   return JoinHostPort(node.ip, port);
 }
 
+bool SharesAddress(const slots::SlotMap& map, const slots::NodeInfo& node) {
+  return std::ranges::any_of(map.data().nodes, [&](const slots::NodeInfo& other) {
+    return other.port == node.port && other.tls_port == node.tls_port && other.ip == node.ip &&
+           other.id != node.id;
+  });
+}
+
+std::string UniqueName(const slots::SlotMap& map, const slots::NodeInfo& node) {
+  return SharesAddress(map, node) ? node.id.ToHex() : AddressOf(node);
+}
+
 const NodeState& ClusterView::StateOf(const slots::NodeId& id) const {
   static const NodeState kUnknown;
   const auto found = std::lower_bound(

@@ -42,6 +42,10 @@ std::string_view NameOf(LinkState link);  // Empty for kUnknown.
 
 // How people and scripts name a node: "127.0.0.1:7000", or its id if it has no port.
 std::string AddressOf(const slots::NodeInfo& node);
+// True if another member has the same address, as a fresh node in a dead member's place does.
+bool SharesAddress(const slots::SlotMap& map, const slots::NodeInfo& node);
+// AddressOf(), or the id if the address is shared.
+std::string UniqueName(const slots::SlotMap& map, const slots::NodeInfo& node);
 
 // The state of a member, besides its entry in the slot map.
 struct NodeState {

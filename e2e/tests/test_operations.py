@@ -135,6 +135,26 @@ class OperationsTest(E2eTest):
             node.start()
             cluster.slotmesh(*words)
             self.assertEqual(node.info("replication").get("master_port"), port, words)
+        with self.assertRaisesRegex(AssertionError, "cannot replace itself"):
+            cluster.slotmesh("replace-node", node.node_id(), node.address)
+        self.assertEqual(node.info("replication").get("master_port"), port)
+
+    def test_the_last_copy_stays_just_after_its_primary_has_lost_its_disk(self):
+        cluster = self.cluster_of(3)
+        primary = self.by_role(cluster, "primary")[-1]
+        (replica,) = (node for node in self.by_role(cluster, "replica")
+                      if node.info("replication")["master_port"] == str(primary.port))
+        replica.call("CONFIG", "SET", "cluster-replica-no-failover", "yes")
+        primary.call("SET", "foo", "v")  # Slot 12182 is in the last third.
+        wait_until(lambda: replica.call("DBSIZE") == 1, 10, "the replica has the key")
+        primary.kill()
+        shutil.rmtree(primary.folder)
+        primary.start()
+        for words in (("remove-node", replica.address),
+                      ("add-node", replica.address, "--replica-of", cluster.nodes[0].address)):
+            with self.assertRaisesRegex(AssertionError, "the only (reachable )?copy"):
+                cluster.slotmesh(*words)
+        self.assertEqual(replica.call("DBSIZE"), 1)
 
     def test_survivors_decide_alone_when_the_majority_is_lost(self):
         options = {"cluster-node-timeout": node_timeout(1000)}

@@ -340,6 +340,7 @@ absl::StatusOr<admin::Holdings> Admin::HoldingsOf(const slots::NodeId& node) {
         backup.uploads_due || (!backup.target.empty() && env_.engine.role->ServesSlots());
     deps_.update_stranded_slots();
     holdings.stranded_slots = deps_.build_view().stranded_slots;
+    holdings.boot = state.link().boot();
     return holdings;
   });
 }

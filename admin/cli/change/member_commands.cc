@@ -127,6 +127,10 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
   const wire::Node* const primary = PrimaryOf(before, old.shard());
   auto joiner = ReadyJoiner(cli, *cluster, args.new_address, primary, args.accept_data_loss);
   if (!joiner.ok()) return cli.Fail(joiner.status());
+  if (joiner->request.node().id() == old.id()) {
+    return cli.Fail(absl::FailedPreconditionError(absl::StrCat(
+        "the node at ", args.new_address, " is that member, and cannot replace itself")));
+  }
   if (cli.dry_run) {  // The new node cannot rehearse its own steps before it has joined.
     std::vector<std::string>& steps = joiner->rehearsed.steps;
     if (IsPrimary(old))

@@ -94,6 +94,7 @@ class FakeControl : public ClusterControl {
 
   absl::StatusOr<Holdings> HoldingsOf(const slots::NodeId& node) override {
     absl::MutexLock lock(&mu_);
+    if (std::ranges::count(silent_, node) > 0) return absl::UnavailableError("connection refused");
     return holdings_[node.is_zero() ? TestNode(1) : node];
   }
 
@@ -331,6 +332,7 @@ class FakeControl : public ClusterControl {
   std::map<slots::NodeId, slots::SlotSet> joining_slots_;  // That nodes bring along.
   std::map<slots::NodeId, NodeHealth> health_;
   std::map<slots::NodeId, Holdings> holdings_;
+  std::vector<slots::NodeId> silent_;  // HoldingsOf() fails for these, whatever their health.
   std::vector<slots::WholeDatabase> databases_;
   std::vector<slots::UserNamespace> namespaces_;
   std::map<uint32_t, uint64_t> database_bytes_;  // By number.
