@@ -17,7 +17,7 @@ bool HasAddress(const slots::NodeInfo& node, const NodeAddress& address) {
 }
 
 // The member that `joiner` has become, or null. Only the id is certain, because a former member at
-// the same address counts as online until the node timeout.
+// the same address counts as online until its failure is detected.
 const slots::NodeInfo* FindJoiner(const NodeAddress& joiner, const slots::SlotMap& before,
                                   const ClusterView& now, bool rehearses) {
   // A rehearsal invents an id for a node that it cannot ask.

@@ -21,8 +21,9 @@ struct Unrest {
 
 std::optional<Unrest> UnrestOf(const ClusterView& view, const slots::NodeInfo& member) {
   const NodeState& state = view.StateOf(member.id);
-  const std::string name = UniqueName(*view.map, member);
-  if (state.health != NodeHealth::kOnline)
+  const bool is_online = state.health == NodeHealth::kOnline;
+  const std::string name = is_online ? AddressOf(member) : UniqueName(*view.map, member);
+  if (!is_online)
     return Unrest{StrCat(name, " does not answer. Start it, or run: slotmesh remove-node ", name)};
   if (!state.lacked_modules.empty())
     return Unrest{StrCat(name, " lacks the required module ", state.lacked_modules.front())};
