@@ -133,7 +133,8 @@ class CrashTest(FilesTest):
         node = self.crash({"hide-user-data-from-log": "no"})
         said = log_of(node)
         self.assertIn("crashed by signal: 11", said)
-        self.assertIn(" slotmesh::node::Dispatcher::", said.split("STACK TRACE")[1])
+        # The packaged server inlines the dispatcher into this function.
+        self.assertIn(" slotmesh::node::RunBatch()+", said.split("STACK TRACE")[1])
         command = said.split("CURRENT COMMAND")[1]
         self.assertIn("addr=127.0.0.1:", command)
         self.assertRegex(command, r"argv\[1\]: 8 bytes: SEGFAULT")
