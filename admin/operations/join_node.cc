@@ -11,11 +11,6 @@
 namespace slotmesh::admin {
 namespace {
 
-bool HasAddress(const slots::NodeInfo& node, const NodeAddress& address) {
-  return (node.ip == address.host || node.hostname == address.host) &&
-         (node.port == address.port || node.tls_port == address.port);
-}
-
 // The member that `joiner` has become, or null. Only the id is certain, because a former member at
 // the same address counts as online until its failure is detected.
 const slots::NodeInfo* FindJoiner(const NodeAddress& joiner, const slots::SlotMap& before,
@@ -43,6 +38,11 @@ absl::StatusOr<uint16_t> BusPortOf(const NodeAddress& node) {
 }
 
 }  // namespace
+
+bool HasAddress(const slots::NodeInfo& node, const NodeAddress& address) {
+  return (node.ip == address.host || node.hostname == address.host) &&
+         (node.port == address.port || node.tls_port == address.port);
+}
 
 absl::Status JoinNode(ClusterControl& control, const OperationEnvironment& environment,
                       const NodeAddress& node) {

@@ -1,4 +1,4 @@
-// Brings a node into the cluster of `control`. Both functions run on an operation's thread.
+// Brings a node into the cluster of `control`. The functions run on an operation's thread.
 #ifndef SLOTMESH_ADMIN_OPERATIONS_JOIN_NODE_H_
 #define SLOTMESH_ADMIN_OPERATIONS_JOIN_NODE_H_
 
@@ -8,6 +8,9 @@
 #include "admin/view/cluster_control.h"
 
 namespace slotmesh::admin {
+
+// True if the host is the node's IP or host name, and the port is its plain or its TLS port.
+bool HasAddress(const slots::NodeInfo& node, const NodeAddress& address);
 
 // Returns when the node is a member. An error names the node.
 absl::Status JoinNode(ClusterControl& control, const OperationEnvironment& environment,

@@ -125,9 +125,7 @@ absl::StatusOr<Operations::Parts> Operations::DealOut(const std::vector<NodeAddr
   const auto place = [&](const NodeInfo& node) -> size_t {
     if (node.id == view->myself || OwnsSlots(*view->map, node)) return 0;
     for (size_t i = 0; i < order.size(); ++i) {
-      if ((order[i].port == node.port || order[i].port == node.tls_port) &&
-          (order[i].host == node.ip || order[i].host == node.hostname))
-        return i + 1;
+      if (HasAddress(node, order[i])) return i + 1;
     }
     return order.size() + 1;
   };
