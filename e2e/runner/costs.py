@@ -27,6 +27,8 @@ NIGHTLY_MINUTES = {
     "test_single_port_differential.MovingDifferentialTest": 30,
     "test_applications.ApplicationTest": 25,
     "test_single_port_differential.SinglePortDifferentialTest": 20,
+    "test_journal_search.SeededDatabasesTest": 15,
+    "test_journal_search.SeededSlotsTest": 15,
 }
 
 

@@ -29,7 +29,7 @@ _REPLY_SECONDS = 20 * PATIENCE
 _WAKE_SECONDS = 0.2
 
 # The commands that make a key of each group. Any other group gets a string.
-_VALUES = {
+VALUES = {
     "string": ["SET {} 10"],
     "array": ["ARSET {} 0 1 2 3"],
     "geo": ["GEOADD {} 1 1 1 2 2 2"],
@@ -88,7 +88,7 @@ class Site:
             lambda: self.replica.call("FUNCTION", "LIST"), FORM_SECONDS, "the replica has functions"
         )
         with self.sink.connect() as connection:
-            for kind, commands in _VALUES.items():
+            for kind, commands in VALUES.items():
                 connection.pipeline([command.format(kind).split() for command in commands])
                 self._payloads[kind] = connection.call("DUMP", kind)
             connection.call("FUNCTION", "LOAD", FUNCTIONS)

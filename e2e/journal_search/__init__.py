@@ -1,0 +1,1 @@
+"""A seeded search for a write that a reader of the journal loses, changes or refuses."""
