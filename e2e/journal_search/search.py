@@ -66,15 +66,17 @@ class JournalSearchTest(BackupTest):
         self._hand_over()
         yield from compare("the replica", cluster)
         self._hand_over()
+        for primary in self.site.primaries:
+            primary.call("DEBUG", "LOADAOF")
+        yield from compare("the primary's AOF", cluster)
+        # Either node of a shard may return as its primary, and then serves its own AOF.
         for node in self.site.replicas + self.site.primaries:
             node.stop()
             # A restarted cluster serves nothing for one such timeout.
             node.options["cluster-node-timeout"] = node_timeout(2000)
-            node.options["cluster-replica-no-failover"] = "yes"
         cluster.start()
         self._await_service()
-        self.assertEqual(cluster.primaries(), self.site.primaries)
-        yield from compare("the AOF", cluster)
+        yield from compare("the restarted node", cluster)
 
     def _hand_over(self) -> None:
         """Each replica and its primary swap their roles."""

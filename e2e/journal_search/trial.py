@@ -53,7 +53,8 @@ def _is_moving(node: Node) -> bool:
 def _outcome_of_tool(tool: RunningCopy) -> str | None:
     if tool.is_running():
         return None
-    return str(tool.log().splitlines()[-1]) if tool.exit_code() else ""
+    code = tool.exit_code()
+    return f"exit code {code}: {' '.join(tool.log().split())}" if code else ""
 
 
 def _await(condition: Callable[[], object], what: str) -> None:

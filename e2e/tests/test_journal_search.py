@@ -57,7 +57,9 @@ class ReshardTest(JournalSearchTest):
         _, target = self.site.ends_of(layout)
         self.search([layout], "reshard", "--to", target.port, "--slot-range", "12000-12999",
                     "--yes")
-        self.assertLessEqual(set(range(12000, 13000)), set(self.site.cluster.slots_of(target)))
+        # The target has slot 0. Its replica may have taken over in the search's restart.
+        owners = self.site.cluster.owners()
+        self.assertEqual({owners[slot] for slot in range(12000, 13000)}, {owners[0]})
 
 
 @slotmesh_only("its command table")
