@@ -78,7 +78,12 @@ absl::StatusOr<Proposing> GiveTo(Engine& engine, const ClusterFamily& family, sl
     return absl::FailedPreconditionError(kTargetNotPrimary);
   }
   const slots::ShardInfo* owner = state.map().Owner(slot);
-  if (owner == target) return Proposing();
+  if (owner == target) {
+    // As in Valkey, this cancels a move, unless the owner still has keys that it may want to send.
+    const bool cancels = state.IsMine(slot) && state.open_slots().Find(slot) != nullptr &&
+                         CheckRelease(engine, state, slot).ok();
+    return cancels ? OpenAs(state, slot, {}) : Proposing();
+  }
   const slots::SlotSet slots = slots::SlotSet::Of(slot, slot);
   if (owner == nullptr) {
     return ProposingOf(state, ledger::SlotsAssigned{target->id, target->epoch, slots});
