@@ -142,6 +142,17 @@ TEST_F(BusyTest, TimeStandsStillForTheScriptAlone) {
   EXPECT_EQ(engine_.engine().now_ms, begin);
 }
 
+TEST_F(BusyTest, TimeAdvancesAfterFiveSecondsEvenIfTheScriptNeverCountsAsBusy) {
+  node::ScriptRun run{.caller = &caller_};
+  engine_.engine().script = &run;
+  const std::string first = Ask(caller_, {"TIME"});
+  engine_.clock().wall_micros += 4'999'999;
+  EXPECT_EQ(Ask(caller_, {"TIME"}), first);
+  engine_.clock().wall_micros += 1;
+  EXPECT_NE(Ask(caller_, {"TIME"}), first);
+  engine_.engine().script = nullptr;
+}
+
 TEST_F(BusyTest, LoadingALibraryEndsByItself) {
   meanwhile_ = [] {};
   EXPECT_EQ(Ask(caller_, {"FUNCTION", "LOAD", "#!lua name=lib\nwhile true do end"}),

@@ -27,13 +27,15 @@ struct ScriptRun {
   bool read_only = false;
   bool allow_oom = false;
   bool one_slot = false;  // All its commands' keys are in one slot, `slot`.
+  // It comes from a primary, a file or a slot's old owner, which has admitted its writes.
+  bool replayed = false;
 
   // What it has done.
   int slot = -1;       // Of the declared keys, else of the first key used.
   bool wrote = false;  // A write command has run: it cannot be killed any more.
   // Who hears of what its commands do from now on (redis.set_repl).
   Audience audience = Audience::kAll;
-  // The wall time that TIME gives, the same throughout; 0 until it is asked for.
+  // The wall time that TIME gives, the same until the script is slow; 0 until it is asked for.
   int64_t wall_micros = 0;
 
   // Past busy-reply-threshold: other clients are served, and refused nearly everything.

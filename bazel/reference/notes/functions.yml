@@ -15,3 +15,6 @@ commands:
   EVAL:
     - >-
       Lua garbage above 16 MiB is collected right after the script.
+    - >-
+      `TIME` stands still in a script or function until it has run for `busy-reply-threshold`, and
+      for at most 5 s. Keys never expire during a script.

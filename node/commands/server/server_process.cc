@@ -15,12 +15,16 @@
 
 namespace slotmesh::node {
 
+// Time stands still for a script until it is slow. Otherwise one that has written and then waits
+// for the clock could never end, and could not be killed.
 void Time(CommandContext& ctx, Args) {
+  // The default of busy-reply-threshold. It also applies if that is higher or turned off.
+  constexpr int64_t kFrozenMicrosMax = 5 * kMicrosPerSecond;
   int64_t micros = ctx.engine().clock.WallMicros();
-  // Time stands still for a script.
   if (ScriptRun* script = ctx.engine().script; script != nullptr) {
     if (script->wall_micros == 0) script->wall_micros = micros;
-    micros = script->wall_micros;
+    const bool slow = script->busy || micros - script->wall_micros >= kFrozenMicrosMax;
+    if (!slow) micros = script->wall_micros;
   }
   ctx.reply().Array(2);
   ctx.reply().BulkInt(micros / kMicrosPerSecond);
