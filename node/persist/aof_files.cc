@@ -6,6 +6,7 @@
 #include "absl/strings/str_format.h"
 #include "node/engine/flush.h"
 #include "node/engine/server_observer.h"
+#include "node/journal/audience_scope.h"
 #include "node/persist/index_notes.h"
 #include "node/persist/output_file.h"
 #include "node/persist/whole_databases.h"
@@ -428,7 +429,11 @@ absl::Status AofFiles::Reload() {
   Tell(env_.engine, &ServerObserver::OnLoading, Loading::kAof);
   absl::StatusOr<bool> done = false;
   while (done.ok() && !*done) {
-    done = Step(loader, kReloadStepBytes);
+    {
+      // Replicas, backups and slot moves have had these writes when they first ran.
+      const AudienceScope nobody(env_.engine.journal, Audience::kNobody);
+      done = Step(loader, kReloadStepBytes);
+    }
     env_.report_progress();
   }
   env_.engine.loading.End();

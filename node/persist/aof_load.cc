@@ -77,6 +77,7 @@ absl::Status AofLoader::Run(absl::Span<const std::string_view> words) {
     return absl::InvalidArgumentError(
         StrCat("Unknown command '", words[0], "' reading the append only file"));
   }
+  const uint64_t changes = engine_.stats.keyspace_changes;
   dispatcher_.Execute(client_, words, RequestOrigin::kAof);
   ++loaded_.commands;
   absl::Status status;
@@ -84,7 +85,9 @@ absl::Status AofLoader::Run(absl::Span<const std::string_view> words) {
   if (!error.empty()) {
     ++engine_.stats.replayed_errors;
     options_.on_error(words[0], error);
-    if (engine_.config.propagation_error_behavior == PropagationError::kPanic) {
+    // A module's command may write and then reply with an error, as it did when it first ran.
+    const bool refused = engine_.stats.keyspace_changes == changes;
+    if (refused && engine_.config.propagation_error_behavior == PropagationError::kPanic) {
       status = absl::InvalidArgumentError(StrCat("command ", words[0], " was refused: ", error));
     }
   }
