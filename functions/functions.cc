@@ -1,5 +1,6 @@
 #include "functions/functions.h"
 
+#include <optional>
 #include <utility>
 
 #include "functions/library_dump.h"
@@ -101,9 +102,13 @@ void Functions::PrepareInner(const node::Client& caller) {
 }
 
 void Functions::Run(node::CommandContext& ctx, node::Args args, const Invocation& invocation) {
-  const std::string_view refusal = Refusal(ctx, invocation);
+  node::Engine& engine = ctx.engine();
+  const bool replayed = IsReplaying(engine);
+  const std::string_view refusal = replayed ? "" : Refusal(ctx, invocation);
   if (!refusal.empty()) return ctx.reply().Error(refusal);
-  node::Engine& engine = host_.engine;
+  // A slot move applies a module's writes in an engine of its own, and they may include scripts.
+  std::optional<node::Dispatcher> staging;
+  if (&engine != &host_.engine) staging.emplace(engine);
   node::Client& caller = ctx.client();
   const bool undeclared = Has(invocation.flags, ScriptFlag::kUndeclared);
   const node::Args keys = args.subspan(kFirstKey, invocation.key_count);
@@ -117,6 +122,7 @@ void Functions::Run(node::CommandContext& ctx, node::Args args, const Invocation
                    Has(invocation.flags, ScriptFlag::kNoWrites),
       .allow_oom = caller.ignores_memory || Has(invocation.flags, ScriptFlag::kAllowOom),
       .one_slot = !undeclared && !Has(invocation.flags, ScriptFlag::kAllowCrossSlotKeys),
+      .replayed = replayed,
   };
   if (!keys.empty() && engine.keyspace.cluster() && !caller.single_port)
     run.slot = slots::HashSlot(keys[0]);
@@ -129,6 +135,7 @@ void Functions::Run(node::CommandContext& ctx, node::Args args, const Invocation
                                   .args = args.subspan(kFirstKey + invocation.key_count),
                                   .run = run,
                                   .inner = inner_,
+                                  .dispatcher = staging ? *staging : host_.dispatcher,
                                   .failures = ctx.command().stats().failed});
   engine.script = nullptr;
   // Undeclared keys tell the slot, too; several slots' commands count for none.

@@ -15,6 +15,8 @@ ScriptEngine* FindEngine(std::string_view name, absl::Span<ScriptEngine* const> 
 
 void ServeOthers(const Host& host, const CallRequest& request) {
   node::Engine& engine = host.engine;
+  // Clients cannot be told BUSY for a script that runs in a slot move's staging area.
+  if (&request.command.engine() != &engine) return;
   node::ScriptRun& run = request.run;
   if (!std::exchange(run.busy, true)) {
     host.log.Warning(StrCat("Slow script detected: still in execution after ",

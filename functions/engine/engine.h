@@ -70,8 +70,9 @@ struct CallRequest {
   node::Args keys;
   node::Args args;
   node::ScriptRun& run;
-  node::Client& inner;  // Plays the client of the script's commands. Has no host.
-  uint64_t& failures;   // One more if that is an error which was counted where it came from.
+  node::Client& inner;           // Plays the client of the script's commands. Has no host.
+  node::Dispatcher& dispatcher;  // Runs those commands, in the engine of `command`.
+  uint64_t& failures;  // One more if that is an error which was counted where it came from.
 };
 
 // A function that a library has registered while it was loaded.

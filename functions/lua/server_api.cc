@@ -183,7 +183,7 @@ bool ServerApi::RunCommand(lua_State* L) {
     return true;
   }
   node::Client& inner = request_->inner;
-  (void)host_.dispatcher.Execute(inner, args_, node::RequestOrigin::kScript);
+  (void)request_->dispatcher.Execute(inner, args_, node::RequestOrigin::kScript);
   // Room for the reply, where there were many words.
   lua_settop(L, 0);
   std::array<std::string_view, 2> parts;

@@ -168,6 +168,9 @@ absl::StatusOr<std::vector<LoadedFunction>> ModuleEngine::LoadLibrary(std::strin
 
 void ModuleEngine::Call(const functions::CallRequest& request) {
   Modules& modules = language_.modules;
+  if (&request.command.engine() != &modules.active_engine()) {
+    return modules.RunOn(request.command.engine(), [&] { Call(request); });
+  }
   node::Client& client = request.command.client();
   const auto code = compiled_.find(request.code.id());
   if (code == compiled_.end()) {

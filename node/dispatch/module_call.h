@@ -4,6 +4,7 @@
 #ifndef SLOTMESH_NODE_DISPATCH_MODULE_CALL_H_
 #define SLOTMESH_NODE_DISPATCH_MODULE_CALL_H_
 
+#include <functional>
 #include <optional>
 
 #include "node/engine/refusal.h"
@@ -26,6 +27,8 @@ struct ModuleCall {
   Audience audience = Audience::kNobody;  // Who hears of its effects.
   bool measure_memory = false;  // On a thread of the module's own: no request has looked before.
   bool redis_wording = false;   // The module expects Redis 8's error texts where Valkey's differ.
+  // Decides about a write to the slot, which may be kNoSlot. Null admits all writes.
+  std::function<bool(int slot)> admit_write = nullptr;
 
   std::optional<RefusalCode> refusal;  // Output. Empty if the command passed the checks.
 };

@@ -62,7 +62,10 @@ constexpr Flag kHasEffects = Flag::kWrite | Flag::kMayReplicate;
 [[gnu::noinline]] bool ChangesKey(const Request& r, KeyPredicate matches) {
   return AnyCommand(r, [&](const Command& command, Args args) {
     const Flag flags = command.flags();
-    if (!Has(flags, kHasEffects) || Has(flags, Flag::kShardPubSub)) return false;
+    // Many modules write in commands that declare no flag.
+    const bool module_may_write = Has(flags, Flag::kModule) && !Has(flags, Flag::kReadOnly);
+    if (!(Has(flags, kHasEffects) || module_may_write) || Has(flags, Flag::kShardPubSub))
+      return false;
     if (command.changes_all_keys()) return true;
     if (!command.has_keys()) return false;
     const slots::KeyRefs keys = KeysOf(command, args);
@@ -203,6 +206,15 @@ Verdict ModuleMayWrite(Request& r) {
   constexpr Flag kUsesKeys = Flag::kWrite | Flag::kReadOnly | Flag::kTouchesArbitraryKeys;
   if (r.slot == kNoSlot && !Has(request.flags, kUsesKeys)) return kPass;
   return r.engine.role->Admit(request, r.client);
+}
+
+// `admit_write` is asked even if routing refuses, so that it drops what the module then replicates.
+Verdict SlotIsServedToModule(Request& r) {
+  Verdict routing = SlotIsServed(r);
+  const bool asks = Has(r.flags(), Flag::kWrite) && !r.call->dry_run && r.call->admit_write;
+  const bool admitted = !asks || r.call->admit_write(r.slot);
+  if (routing || admitted) return routing;
+  return Refused(Code::kTryAgain, errors::kTryAgain);
 }
 
 Verdict OfferedOnThisPort(Request& r) {
@@ -427,6 +439,7 @@ template <auto kCondition, auto... kChecks>
 bool IsWrite(const Request& r) { return Has(r.flags(), Flag::kWrite); }
 bool IsAdministrative(const Request& r) { return Has(r.flags(), Flag::kAdmin); }
 bool BeforeFirstWrite(const Request& r) { return !r.script->wrote; }
+bool IsNewScript(const Request& r) { return !r.script->replayed; }
 bool ByScriptRules(const Request& r) { return r.call->script_rules; }
 bool AsUser(const Request& r) { return r.call->check_access; }
 bool ObeysRouting(const Request& r) { return r.call->obeys_routing; }
@@ -517,13 +530,11 @@ Verdict CheckQueuedCommand(Request& request) {
                  LoggedIn,
                  UserMayRun,
                  ScriptMayWrite,
-                 If<BeforeFirstWrite, ServerTakesWrites>,
-                 MembersKnowTypes,
+                 If<IsNewScript, If<BeforeFirstWrite, ServerTakesWrites>, MembersKnowTypes>,
                  MemoryForInnerCall,
                  NoKeyIsHeld,
                  NoteScriptWrite,
-                 SlotIsServed,
-                 ScriptStaysInSlot>(request);
+                 If<IsNewScript, SlotIsServed, ScriptStaysInSlot>>(request);
 }
 
 [[gnu::flatten]] Verdict CheckModuleCall(Request& request) {
@@ -537,10 +548,11 @@ Verdict CheckQueuedCommand(Request& request) {
                  ScriptMayWrite,
                  ModuleMayWrite,
                  If<IsWrite, DatabaseExists>,
-                 If<ByScriptRules, ServerTakesWrites, DataIsNotStale>,
+                 If<ByScriptRules, If<ObeysRouting, ServerTakesWrites, DataIsNotStale>>,
                  If<AsUser, LoggedIn, UserMayRun>,
                  If<IsWrite, NoKeyIsHeld>,
-                 If<ObeysRouting, MembersKnowTypes, SlotIsServed, ScriptStaysInSlot>>(request);
+                 If<ObeysRouting, MembersKnowTypes, SlotIsServedToModule,
+                    ScriptStaysInSlot>>(request);
 }
 
 // The command was admitted where it first ran. To refuse it here would make the copies differ.

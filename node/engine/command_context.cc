@@ -1,5 +1,6 @@
 #include "node/engine/command_context.h"
 
+#include <optional>
 #include <vector>
 
 namespace slotmesh::node {
@@ -25,9 +26,18 @@ constexpr Origin OriginOf(RequestOrigin origin) {
   return Origin::kClient;
 }
 
+// Absent outside commands.
+std::optional<RequestOrigin> OutermostOrigin(const Engine& engine) {
+  std::optional<RequestOrigin> origin;
+  for (const RunningCommand* one = &engine.running; one != nullptr; one = one->outer) {
+    if (one->context != nullptr) origin = one->context->origin();
+  }
+  return origin;
+}
+
 }  // namespace
 
-void CommandContext::Effect(Args words, int slot) {
+void CommandContext::Effect(Args words, int slot, bool via_replicate) {
   has_effects_ = true;
   if (!engine_.journal.active()) return;
   std::vector<std::string_view> original;
@@ -38,8 +48,11 @@ void CommandContext::Effect(Args words, int slot) {
     original[0] = named.full_name();
     words = original;
   }
-  engine_.journal.Append(
-      {.database = client_.database, .slot = slot, .origin = OriginOf(origin_), .argv = words});
+  engine_.journal.Append({.database = client_.database,
+                          .slot = slot,
+                          .origin = OriginOf(origin_),
+                          .argv = words,
+                          .via_replicate = via_replicate});
 }
 
 void CommandContext::JournalVerbatim() { Effect(args_, EffectSlot()); }
@@ -53,11 +66,12 @@ int CommandContext::EffectSlot() const {
 }
 
 bool RunsClientRequest(const Engine& engine) {
-  bool of_client = false;
-  for (const RunningCommand* one = &engine.running; one != nullptr; one = one->outer) {
-    if (one->context != nullptr) of_client = one->context->origin() == RequestOrigin::kClient;
-  }
-  return of_client;
+  return OutermostOrigin(engine) == RequestOrigin::kClient;
+}
+
+bool IsReplaying(const Engine& engine) {
+  const std::optional<RequestOrigin> origin = OutermostOrigin(engine);
+  return origin.has_value() && IsReplayed(*origin);
 }
 
 }  // namespace slotmesh::node

@@ -69,7 +69,8 @@ class CommandContext {
   void Effect(std::initializer_list<std::string_view> words) {
     Effect(Args(words.begin(), words.size()), EffectSlot());
   }
-  void Effect(Args words, int slot);
+  // See node::Effect for `via_replicate`.
+  void Effect(Args words, int slot, bool via_replicate = false);
   void JournalVerbatim();
   bool has_effects() const { return has_effects_; }
 
@@ -113,6 +114,8 @@ class CommandContext {
 
 // False in a module's timer, and in whatever a primary's stream causes.
 bool RunsClientRequest(const Engine& engine);
+// True within a command from a primary, a file or a slot's old owner, and within all that it calls.
+bool IsReplaying(const Engine& engine);
 
 }  // namespace slotmesh::node
 

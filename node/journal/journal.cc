@@ -53,7 +53,7 @@ void Journal::AppendActive(const Effect& effect) {
     Emit({&alone, 1});
     return;
   }
-  pending_.push_back({effect.database, effect.slot, effect.origin, audience_,
+  pending_.push_back({effect.database, effect.slot, effect.origin, audience_, effect.via_replicate,
                       pending_lengths_.size(), effect.argv.size()});
   size_t bytes = pending_bytes_.size();
   for (const std::string_view arg : effect.argv) bytes += pending_lengths_.emplace_back(arg.size());
@@ -65,6 +65,13 @@ void Journal::AppendActive(const Effect& effect) {
 void Journal::EndUnit() {
   CHECK_GT(depth_, 0);
   if (--depth_ == 0 && !pending_.empty()) FlushUnit();
+}
+
+void Journal::Withdraw(absl::FunctionRef<bool(int database, int slot)> matches) {
+  std::erase_if(pending_, [&](const Pending& effect) {
+    return effect.via_replicate && matches(effect.database, effect.slot);
+  });
+  if (pending_.empty()) ClearUnit();
 }
 
 void Journal::AbandonUnit() {
@@ -90,7 +97,7 @@ void Journal::FlushUnit() {
     pending_effects_.push_back(
         {pending.database, pending.slot, pending.origin,
          absl::MakeConstSpan(pending_args_).subspan(pending.first_arg, pending.arg_count),
-         pending.audience});
+         pending.audience, pending.via_replicate});
   }
   Emit(pending_effects_);
   ClearUnit();
@@ -135,7 +142,10 @@ void Journal::EmitTo(Audience audience, absl::Span<const Effect> effects) {
     ForceSelect();
     EncodeUnit(effects);
     resp = resp_;
-    if (audience == Audience::kReplicas && !relaying_) offset_ += resp.size();
+    if (audience == Audience::kReplicas && !relaying_) {
+      offset_ += resp.size();
+      data_offset_ = offset_;
+    }
   }
   unit.end_offset = offset_;
   emitting_ = true;

@@ -22,6 +22,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/functional/function_ref.h"
 #include "absl/types/span.h"
 
 namespace slotmesh::node {
@@ -68,6 +69,9 @@ struct Effect {
   Origin origin = Origin::kClient;
   absl::Span<const std::string_view> argv;
   Audience audience = Audience::kAll;  // Set by the journal.
+  // A module has passed these words to Replicate or ReplicateVerbatim. No check has seen them, so
+  // they may name several slots, and may use keys that this node has not opened.
+  bool via_replicate = false;
 
   // It changes data: files keep it.
   bool changes_data() const { return origin != Origin::kControl && origin != Origin::kMessage; }
@@ -118,12 +122,16 @@ class Journal {
     if (active() || effect.origin == Origin::kExpiry) AppendActive(effect);
   }
 
-  void BeginUnit() { ++depth_; }
+  void BeginUnit() { units_begun_ += depth_++ == 0 ? 1 : 0; }
   // REQUIRES: as many as BeginUnit before.
   void EndUnit();
   bool in_unit() const { return depth_ > 0; }
   // Units that are open, one within the other.
   int depth() const { return depth_; }
+  // Counts the outermost units, so it identifies the open one.
+  uint64_t units_begun() const { return units_begun_; }
+  // Removes the open unit's effects with Effect::via_replicate for which `matches` is true.
+  void Withdraw(absl::FunctionRef<bool(int database, int slot)> matches);
   // What the open unit has so far, if one is open, is a unit of its own: who listens changes within
   // it.
   void CutUnit() {
@@ -163,6 +171,7 @@ class Journal {
     int slot;
     Origin origin;
     Audience audience;
+    bool via_replicate;
     size_t first_arg;
     size_t arg_count;
   };
@@ -182,6 +191,7 @@ class Journal {
   bool relaying_ = false;
   bool emitting_ = false;
   int depth_ = 0;
+  uint64_t units_begun_ = 0;
   uint64_t offset_ = 0;
   uint64_t data_offset_ = 0;
   uint64_t copies_ = 0;

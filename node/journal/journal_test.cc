@@ -59,7 +59,23 @@ TEST_F(JournalTest, EffectsReachThoseWhoAreToHear) {
   journal_.EndUnit();
   EXPECT_THAT(sink_.Lines(), ElementsAre("SET all 1", "SET replicas 1"));
   EXPECT_THAT(files.Lines(), ElementsAre("SET all 1", "SET files 1"));
+  EXPECT_EQ(journal_.data_offset(), journal_.offset()) << "a hand-over waits for these writes";
   EXPECT_EQ(journal_.offset(), sink_.resp().size());
+}
+
+TEST_F(JournalTest, Safety60OnlyTheMatchingEffectsOfModulesAreWithdrawn) {
+  journal_.Subscribe(sink_);
+  const auto replicate = [this](int slot, std::vector<std::string_view> argv) {
+    journal_.Append({.slot = slot, .argv = argv, .via_replicate = true});
+  };
+  {
+    const JournalScope unit(journal_);
+    replicate(1, {"DEL", "withdrawn"});
+    Append({"DEL", "built-in"}, /*database=*/0, /*slot=*/1);
+    replicate(2, {"DEL", "elsewhere"});
+    journal_.Withdraw([](int /*database*/, int slot) { return slot == 1; });
+  }
+  EXPECT_THAT(sink_.Lines(), ElementsAre("DEL built-in", "DEL elsewhere"));
 }
 
 TEST_F(JournalTest, WhomAnOuterScopeLeavesOutAnInnerOneDoesNotBringBack) {

@@ -89,6 +89,13 @@ inline void Database::BeforeChange(SlotTable& table, const HashedKey& key, const
   if (whole()) WholeTable::Of(table).account.Open(key, entry);
 }
 
+inline const Entry* Database::BeforeRead(const EntryRef& ref, const HashedKey& key) const {
+  if (shared_.change_guard != nullptr && ref) [[unlikely]] {
+    shared_.change_guard->BeforeRead(*this, *ref.table, key.hash, *ref);
+  }
+  return ref.entry;
+}
+
 // --- Looking up ---
 
 [[gnu::flatten]] EntryRef Database::Locate(const HashedKey& key) const {
@@ -151,7 +158,7 @@ void Database::TouchModified(const HashedKey& key) {
   }
   shared_.stats.hits += how.count;
   if (how.touch) Touch(*ref, now);
-  return ref.entry;
+  return BeforeRead(ref, key);
 }
 
 [[gnu::flatten]] EntryRef Database::FindWrite(const HashedKey& key, UnixMillis now) {
@@ -163,9 +170,9 @@ void Database::TouchModified(const HashedKey& key) {
   return ref;
 }
 
-bool Database::ContainsRaw(const HashedKey& key) const { return static_cast<bool>(Locate(key)); }
+bool Database::ContainsRaw(const HashedKey& key) const { return FindRaw(key) != nullptr; }
 
-const Entry* Database::FindRaw(const HashedKey& key) const { return Locate(key).entry; }
+const Entry* Database::FindRaw(const HashedKey& key) const { return BeforeRead(Locate(key), key); }
 
 // --- Putting in and taking out ---
 

@@ -272,6 +272,8 @@ class Database {
   SlotTable& TableFor(const HashedKey& key);
   // Notifies snapshots and the byte account. `entry` is null if the key is absent.
   void BeforeChange(SlotTable& table, const HashedKey& key, const Entry* entry);
+  // Notifies snapshots if the key was found, and returns its entry.
+  const Entry* BeforeRead(const EntryRef& ref, const HashedKey& key) const;
   // Gives the database another index. A whole database's table gets that slot.
   void Renumber(int index);
   void UpdateAccessPolicy();

@@ -74,6 +74,9 @@ class ChangeGuard {
   // `entry` is about to change or leave. It is null if a key with this hash is about to be added.
   virtual void BeforeChange(const Database& database, SlotTable& table, uint64_t hash,
                             const Entry* entry) = 0;
+  // A look-up has found `entry`.
+  virtual void BeforeRead(const Database& database, SlotTable& table, uint64_t hash,
+                          const Entry& entry) = 0;
   // The table has left the keyspace with all its keys (flush). A guard that still needs it moves it
   // out of `table`; otherwise its keys are released.
   virtual void OnDetached(const Database& database, std::unique_ptr<SlotTable>& table) = 0;

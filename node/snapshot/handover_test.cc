@@ -74,6 +74,7 @@ class HandoverTest : public testing::Test {
 
   absl::Time now_;
   bool can_fork_ = true;
+  bool in_module_ = false;
   std::vector<std::string> causes_;
   Keyspace keyspace_{{.databases = 1, .hash_seed = 1}};
   Journal journal_;
@@ -81,6 +82,7 @@ class HandoverTest : public testing::Test {
                        journal_,
                        {.now = [this] { return now_; },
                         .limits = [] { return kLimits; },
+                        .may_fork = [this] { return !in_module_; },
                         .fork =
                             [this](std::string_view cause) {
                               causes_.emplace_back(cause);
@@ -105,6 +107,17 @@ TEST_F(HandoverTest, AFlushUnderMaxmemoryLeavesItsKeysToAChild) {
   EXPECT_THAT(causes_, ElementsAre(HasSubstr("flushed keys")));
   Set("big", 2);
   ExpectTheStateOfTheCut();
+}
+
+TEST_F(HandoverTest, WithinAModulesCallTheWriteSavesTheValueAndTheNextStepForks) {
+  in_module_ = true;
+  Set("huge", 2);
+  keyspace_.Flush();
+  EXPECT_THAT(causes_, IsEmpty());
+  EXPECT_THAT(saver_.saved, ElementsAre("huge=500001"));
+  in_module_ = false;
+  ExpectTheStateOfTheCut();
+  EXPECT_THAT(causes_, ElementsAre(HasSubstr("flushed keys")));
 }
 
 TEST_F(HandoverTest, WithoutAChildTheWriteSavesTheValue) {

@@ -32,6 +32,8 @@ class SnapshotConsumer {
   virtual bool OnPart(const SnapshotItem& item) { return OnEntry(item), true; }
   // False pauses the walk's steps. Writes still hand out the entries that they change.
   virtual bool WantsMore() const { return true; }
+  // If true, the key that is being read is handed out first, as if it were about to change.
+  virtual bool NeedsReadKey() const { return false; }
   // The buffered bytes that writes have forced on the consumer.
   virtual uint64_t surplus_bytes() const { return 0; }
 

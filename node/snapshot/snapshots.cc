@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/cleanup/cleanup.h"
 #include "slots/base/check.h"
 #include "slots/base/strings.h"
 
@@ -104,6 +105,14 @@ void Snapshots::BeforeChange(const Database& database, SlotTable& table, uint64_
   if (walk != nullptr) walk->SaveEarly(database, table, hash, entry);
 }
 
+void Snapshots::BeforeRead(const Database& database, SlotTable& table, uint64_t hash,
+                           const Entry& entry) {
+  SnapshotWalk* walk = WalkOf(database, table.slot);
+  // A module may read other keys while it encodes one. No command depends on those reads.
+  if (walk == nullptr || walk->saves_early_ || !walk->consumer_.NeedsReadKey()) return;
+  walk->SaveEarly(database, table, hash, &entry);
+}
+
 void Snapshots::OnDetached(const Database& database, std::unique_ptr<SlotTable>& table) {
   if (SnapshotWalk* walk = WalkOf(database, table->slot)) walk->Adopt(database, table);
 }
@@ -153,15 +162,10 @@ size_t SnapshotWalk::HandOut(const SnapshotItem& item) {
 
 // --- Writes ---
 
-void SnapshotWalk::SaveNow(int database, const HashedKey& key) {
-  const Database& home = owner_.keyspace_.database(database);
-  if (unsaved_ == nullptr || !unsaved_->Covers(home, key.slot)) return;
-  const Entry* entry = home.FindRaw(key);
-  if (entry != nullptr) SaveEarly(home, *home.table(home.SlotOf(key)), key.hash, entry);
-}
-
 void SnapshotWalk::SaveEarly(const Database& database, SlotTable& table, uint64_t hash,
                              const Entry* entry) {
+  saves_early_ = true;
+  const absl::Cleanup end = [this] { saves_early_ = false; };
   const std::optional<SnapshotItem> item = unsaved_->Take(database, table, hash, entry);
   if (item.has_value()) {
     ++saved_early_;
@@ -196,6 +200,7 @@ void SnapshotWalk::BoundSurplus() {
   const uint64_t surplus = consumer_.surplus_bytes();
   if (surplus <= limits_.surplus_bytes) return;
   if (HandOver("writes change keys faster than its output takes them")) return;
+  if (!postponed_cause_.empty()) return;
   // A buffer that grows by doubling may take twice its content.
   if (surplus <= kSurplusFactorMax * limits_.surplus_bytes + 2 * forced_weight_) return;
   status_ = absl::ResourceExhaustedError(StrCat(
@@ -240,8 +245,14 @@ bool SnapshotWalk::EncodeInChild(ModuleValues& modules, ChildShare share,
 
 bool SnapshotWalk::HandOver(std::string_view cause) {
   if (unsaved_ == nullptr) return true;
+  if (cannot_fork_) return false;
+  if (!owner_.host_.may_fork()) {
+    if (std::exchange(postponed_cause_, cause).empty()) consumer_.MakeWaker()();
+    return false;
+  }
+  postponed_cause_ = {};
   const auto encode = [this](ChildEncoder::Send send) { consumer_.EncodeRest(send); };
-  if (cannot_fork_ || !StartChild([&] { return owner_.host_.fork(cause); }, encode)) return false;
+  if (!StartChild([&] { return owner_.host_.fork(cause); }, encode)) return false;
   big_.clear();
   unsaved_.reset();
   consumer_.OnHandedOver();
@@ -321,6 +332,7 @@ size_t SnapshotWalk::StepOnce() {
 }
 
 bool SnapshotWalk::Step(absl::FunctionRef<bool()> out_of_time) {
+  if (!postponed_cause_.empty()) HandOver(postponed_cause_);
   for (size_t weight = 0; !done_; weight += std::max(StepOnce(), kStepWeightMin)) {
     if (weight >= kWeightPerClockCheck) {
       if (out_of_time()) return false;

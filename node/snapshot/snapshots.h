@@ -8,7 +8,7 @@
 // that is left, which is a handover (SAFETY 26). The causes are a write to a huge unsaved value, a
 // huge element, a consumer that writes have flooded, a flush under maxmemory, and a slow walk that
 // holds up another one. Modules' values always go to a child, because a module encodes a value in
-// one call.
+// one call. A handover that becomes due within a module's call waits for the next step.
 //
 // Engine thread only. Snapshots borrows keyspace and journal, and a walk borrows its consumer.
 // Walks are destroyed before Snapshots. Two walks that share a slot never both use the tables.
@@ -47,6 +47,8 @@ class SnapshotWalk;
 struct SnapshotHost {
   std::function<absl::Time()> now = [] { return absl::UnixEpoch(); };  // Monotonic.
   std::function<SnapshotLimits()> limits = [] { return SnapshotLimits(); };
+  // False while a module's code runs. Its fork handlers may need a lock that this code holds.
+  std::function<bool()> may_fork = [] { return true; };
   std::function<pid_t(std::string_view cause)> fork = [](std::string_view) { return -1; };
   // Destroys an object whose destructor may block.
   std::function<void(std::shared_ptr<void>)> discard = [](const std::shared_ptr<void>&) {};
@@ -91,6 +93,8 @@ class Snapshots : private ChangeGuard {
   // ChangeGuard.
   void BeforeChange(const Database& database, SlotTable& table, uint64_t hash,
                     const Entry* entry) override;
+  void BeforeRead(const Database& database, SlotTable& table, uint64_t hash,
+                  const Entry& entry) override;
   void OnDetached(const Database& database, std::unique_ptr<SlotTable>& table) override;
   bool ReadsModuleValues() const override;
   bool SharesEntries() const override;
@@ -142,8 +146,6 @@ class SnapshotWalk {
   // when done.
   bool Step(absl::FunctionRef<bool()> out_of_time);
   bool done() const { return done_; }
-  // Treats the key as if it were about to change: before a stream carries a command that reads it.
-  void SaveNow(int database, const HashedKey& key);
   // Stops; nothing more is handed out. O(slots).
   void Abort();
 
@@ -181,7 +183,7 @@ class SnapshotWalk {
   void Adopt(const Database& database, std::unique_ptr<SlotTable>& table);
   bool StartChild(absl::FunctionRef<pid_t()> fork,
                   absl::FunctionRef<void(ChildEncoder::Send)> encode);
-  // Returns false if there can be no child.
+  // Returns false if there can be no child now. REQUIRES: `cause` is a literal.
   bool HandOver(std::string_view cause);
   // These return about the weight that they have handed out.
   size_t StepOnce();
@@ -201,8 +203,10 @@ class SnapshotWalk {
   std::deque<std::unique_ptr<ChildEncoder>> children_;
   ChildShare child_share_ = ChildShare::kNothing;
   bool cannot_fork_ = false;
-  uint64_t ended_cow_bytes_ = 0;  // Of the children that have ended.
-  uint64_t forced_weight_ = 0;    // Of the values that writes have saved for lack of a child.
+  std::string_view postponed_cause_;  // Of a handover that the next step makes. Usually empty.
+  bool saves_early_ = false;          // True within SaveEarly.
+  uint64_t ended_cow_bytes_ = 0;      // Of the children that have ended.
+  uint64_t forced_weight_ = 0;        // Of the values that writes have saved for lack of a child.
   absl::Time burst_ends_at_ = absl::InfinitePast();
   absl::Time holds_up_since_ = absl::InfiniteFuture();  // While it was slow already.
   bool overtaken_ = false;

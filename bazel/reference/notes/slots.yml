@@ -14,6 +14,18 @@ commands:
       of writes, acknowledges nothing for 10 s, or does not confirm within 5 s after the fence. It
       also fails for a command or an indivisible value above 1 GiB.
     - >-
+      After a module has replicated a write, or while a child process copies keys, the source keeps
+      all writes to the slots in memory until the snapshot is complete. Writers wait once these
+      reach 192 MiB, so move fewer slots at a time in that case. The buffer causes no eviction.
+    - >-
+      If a module replicates `DEL`, `UNLINK` or `MSET` with keys of moving and other slots, the
+      target gets its part. Any other such command aborts the move.
+    - >-
+      Like a replica, the target logs a forwarded write that fails, counts it in
+      `unexpected_error_replies`, and continues. It aborts the move instead if
+      `propagation-error-behavior` is not `ignore`, if it lacks the command, or if a command of its
+      built-in JSON or sketches fails.
+    - >-
       The target never evicts the arriving keys. It needs room for up to 5 MB of buffers that remain
       after the move. The move pauses while the target syncs a new replica or rewrites its AOF.
     - >-
@@ -23,6 +35,9 @@ commands:
     - >-
       Any node forwards `NODE` to the owner, which releases the slot only if it has no keys there. A
       slot cannot move atomically while it is open.
+    - >-
+      `NODE` with the owner's own id ends `MIGRATING` on that node if it has no keys in the slot.
+      The other node needs `STABLE` to end `IMPORTING`.
     - >-
       A blocked client stays blocked when its slot opens. It gets `ASK` or `TRYAGAIN` if its command
       would run with a key that has left. Writes to a key wait while `MIGRATE` sends it.

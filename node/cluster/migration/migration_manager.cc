@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "node/cluster/migration/effect_share.h"
 #include "node/cluster/migration/frames.h"
 #include "node/cluster/migration/move_outcome.h"
 #include "node/resp/errors.h"
@@ -12,23 +13,6 @@
 #include "slots/base/time_units.h"
 
 namespace slotmesh::node {
-namespace {
-
-// The slots in which `effect` changed keys. REQUIRES: command.changes_all_keys().
-slots::SlotSet SlotsChangedBy(const Keyspace& keyspace, const Command& command,
-                              const Effect& effect) {
-  if (!keyspace.IsWhole(effect.database)) return slots::SlotSet::All();
-  slots::SlotSet changed;
-  changed.Add(static_cast<slots::Slot>(effect.database));
-  for (size_t word = 1; word < effect.argv.size(); ++word) {
-    const std::optional<int> named =
-        command.spec().databases.NamedBy(effect.argv, word, slots::kAllSlotCount);
-    if (named.has_value()) changed.Add(static_cast<slots::Slot>(*named));
-  }
-  return changed;
-}
-
-}  // namespace
 
 MigrationManager::MigrationManager(Parts parts)
     : parts_(std::move(parts)),
@@ -92,7 +76,6 @@ void MigrationManager::EndExports(const ClusterPicture& next) {
       continue;
     }
     move.OnDecided(*std::move(outcome), *next.map);
-    leaving_ -= move.plan().slots;
     ended_exports_.push_back(std::move(at->second));
     at = exports_.erase(at);
   }
@@ -155,7 +138,6 @@ void MigrationManager::BeginExport(const ledger::MovePlan& plan, const slots::No
                                             .part_sizes = parts_.part_sizes};
   const auto at = exports_.emplace(
       plan.plan, std::make_unique<SlotExport>(environment, plan, target, known_at));
-  leaving_ |= plan.slots;
   std::string reason = data_missing_ || parts_.engine.loading.active ? ReasonToRefuse() : "";
   if (recovery_.fenced().Intersects(plan.slots)) {
     reason = "its slots have not all come to the source yet";
@@ -291,32 +273,22 @@ void MigrationManager::OnAnswer(const slots::PlanId& plan, const absl::Status& s
 // --- Writes ---
 
 void MigrationManager::OnUnit(const JournalUnit& unit) {
-  const Keyspace& keyspace = parts_.engine.keyspace;
   for (const Effect& effect : unit.effects) {
-    if (effect.origin == Origin::kMigration) continue;  // A move journaled it.
+    // A move's own effects, such as the removal of departed keys, stay on this shard.
+    if (effect.origin == Origin::kMigration || !effect.changes_data()) continue;
     if (effect.slot == kEmptyFlush) {
       for (const auto& [plan, move] : imports_) move->OnEmptyFlush(effect.database);
-    } else if (effect.slot != kNoSlot) {
-      const auto slot = static_cast<slots::Slot>(keyspace.IsWhole(effect.database) ? effect.database
-                                                                                   : effect.slot);
-      if (leaving_.Contains(slot)) ForwardEffect(effect, slot);
-    } else if (effect.changes_data()) {
-      const Command* command = parts_.engine.registry.ResolveOriginal(effect.argv);
-      if (command != nullptr && command->changes_all_keys()) {
-        AbortMoves(SlotsChangedBy(keyspace, *command, effect),
-                   StrCat(command->full_name(), " came between"));
-      } else if (command != nullptr && Has(command->flags(), Flag::kModule) &&
-                 keyspace.IsWhole(effect.database)) {
-        // A module's command may change keys that it does not name.
-        ForwardEffect(effect, static_cast<slots::Slot>(effect.database));
-      }
+      continue;
     }
-  }
-}
-
-void MigrationManager::ForwardEffect(const Effect& effect, slots::Slot slot) {
-  for (const auto& [plan, move] : exports_) {
-    if (move->plan().slots.Contains(slot)) return move->AddEffect(effect);
+    const Command* const command =
+        effect.slot == kNoSlot ? parts_.engine.registry.ResolveOriginal(effect.argv) : nullptr;
+    if (command != nullptr && command->changes_all_keys()) {
+      const bool whole = parts_.engine.keyspace.IsWhole(effect.database);
+      AbortMoves(whole ? WholeSlotsOf(*command, effect) : slots::SlotSet::All(),
+                 StrCat(command->full_name(), " came between"));
+      continue;
+    }
+    for (const auto& [plan, move] : exports_) move->AddEffect(effect);
   }
 }
 
@@ -401,7 +373,6 @@ void MigrationManager::CheckInvariants() const {
     CHECK(!leaving.Intersects(move->plan().slots));
     leaving |= move->plan().slots;
   }
-  CHECK(leaving == leaving_);
   for (const auto& [plan, move] : imports_) move->CheckInvariants();
   CHECK_EQ(parts_.history.running(), exports_.size() + imports_.size());
 }

@@ -128,7 +128,6 @@ class MigrationManager : private JournalSink, private PictureFollower, private M
   void OnPeerWritable(const slots::NodeId& peer);
   void OnAnswer(const slots::PlanId& plan, const absl::Status& status);
 
-  void ForwardEffect(const Effect& effect, slots::Slot slot);
   // Aborts the moves, in both directions, that include one of `slots`.
   void AbortMoves(const slots::SlotSet& slots, std::string_view reason);
 
@@ -145,7 +144,6 @@ class MigrationManager : private JournalSink, private PictureFollower, private M
   Imports imports_;
   // Decided by the picture that is being taken up; their fences fall once it is.
   std::vector<std::unique_ptr<SlotExport>> ended_exports_;
-  slots::SlotSet leaving_;  // Of all exports.
   slots::SlotSet settled_;  // Of imports that the picture being taken up has ended.
   std::shared_ptr<const ledger::View> decided_;
   bool data_missing_ = false;

@@ -11,10 +11,10 @@
 //   Effect   one command of the journal, with its database.
 //   Final    the last one: nothing in these slots changes behind it.
 //
-// A key's Entry or Value, to its end, stands before any Effect that changes or reads it (the walk
-// hands out a key before it is first changed), so there is no backlog beside the stream and no
-// second pass. Records of other keys may stand between a value's parts; a big one that a write is
-// about to change does so as a whole, so that no more than kValuesOpenMax are begun at a time.
+// A key's Entry or Value, to its end, stands before any Effect that changes or reads it
+// (slot_export.h), so the target needs no backlog and no second pass. Records of other keys may
+// stand between a value's parts; a big one that a write is about to change does so as a whole, so
+// that no more than kValuesOpenMax are begun at a time.
 //
 // Encoding: kind (1 byte), length of the body (8, little-endian), body; see records.cc. The stream
 // is cut into Data frames anywhere. Kinds are never reused. Thread-compatible; RecordReader owns

@@ -4,13 +4,14 @@
 #include <string>
 #include <utility>
 
+#include "node/cluster/migration/effect_share.h"
 #include "node/cluster/migration/staging.h"
+#include "node/engine/command_context.h"
 #include "node/engine/server_observer.h"
 #include "node/keyspace/entry_codec.h"
 #include "slots/base/check.h"
 #include "slots/base/strings.h"
 #include "slots/base/time_units.h"
-#include "slots/key_spec.h"
 
 namespace slotmesh::node {
 namespace {
@@ -234,8 +235,14 @@ bool SlotExport::SendPart(EntryParts& parts, const SnapshotItem& item) {
 
 void SlotExport::AddEffect(const Effect& effect) {
   if (!forwards_writes_) return;
-  if (walk_ != nullptr && !copy_ended_) PrepareWalkFor(effect);
-  SendEffect(effect.database, effect.argv);
+  const EffectShare share = ShareOfEffect(env_.engine, effect, plan().slots);
+  if (share.kind == EffectShare::Kind::kNothing) return;
+  if (share.kind == EffectShare::Kind::kIndivisible) {
+    return Abort(StrCat("a module replicated ", effect.argv[0],
+                        " with keys both inside and outside these slots"));
+  }
+  if (walk_ != nullptr && !walk_->done()) OrderAgainstWalk(effect);
+  SendEffect(effect.database, share.kind == EffectShare::Kind::kPart ? share.words : effect.argv);
   env_.driver.Schedule();
 }
 
@@ -245,17 +252,24 @@ void SlotExport::SendEffect(int database, Args words) {
   Perform(out);
 }
 
-// The walk has already sent the keys that a command changes. A key that it only reads, such as the
-// source of COPY, must precede the command too. No key from before a FLUSHDB may follow that
-// command.
-void SlotExport::PrepareWalkFor(const Effect& effect) {
-  const Command* command = env_.engine.registry.ResolveOriginal(effect.argv);
-  if (command == nullptr || command->single_key() != 0) return;
-  if (FlushesSelectedDatabase(*command)) flushed_.insert(effect.database);
-  slots::KeyRefs keys;
-  if (!command->FindKeys(effect.argv, &keys)) return;
-  for (const slots::KeyRef& key : keys) {
-    walk_->SaveNow(effect.database, HashKey(env_.engine.keyspace, effect.argv[key.word]));
+// Scripts need no rule, because each of their calls is a command of its own.
+bool SlotExport::NeedsReadKey() const {
+  const CommandContext* const running = env_.engine.running.context;
+  if (running == nullptr || effects_await_walk_) return false;
+  const Flag flags = running->command().flags();
+  return Has(flags, Flag::kWrite) && !Has(flags, Flag::kModule);
+}
+
+void SlotExport::OrderAgainstWalk(const Effect& effect) {
+  if (effects_await_walk_) return;
+  const Command* const command = env_.engine.registry.ResolveOriginal(effect.argv);
+  const bool flushes = command != nullptr && FlushesSelectedDatabase(*command);
+  // No older key may follow a flush. The walk can skip them only if no held effect needs them.
+  if (effect.via_replicate || (flushes && machine_.holds_effects())) {
+    effects_await_walk_ = true;
+    machine_.HoldEffects();
+  } else if (flushes) {
+    flushed_.insert(effect.database);
   }
 }
 
@@ -322,7 +336,7 @@ bool SlotExport::StepWalk(absl::FunctionRef<bool()> out_of_time) {
   MigrationSource::Output out;
   const absl::Status& status = walk_->status();
   if (!status.ok()) machine_.GiveUp(Now(), ToStd(status.message()), &out);
-  const bool released = machine_.ReleaseEffects(Now(), &out);
+  const bool released = (walked || !effects_await_walk_) && machine_.ReleaseEffects(Now(), &out);
   Perform(out);
   return walked && released;
 }

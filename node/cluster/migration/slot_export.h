@@ -1,6 +1,10 @@
 // The source's end of one running slot move. It feeds a MigrationSource with a snapshot of the
 // slots and with the later writes, and performs that machine's outputs.
 //
+// A forwarded write finds on the target what it found here (SAFETY 59). A built-in command passes
+// each key that it opens through the snapshot's guard, so those keys precede its effect. A module's
+// effect may use any key, so it and all later effects wait until the snapshot is complete.
+//
 // The export raises the fence and journals LEAVE (staged_phase.h). Only Finish lifts the fence,
 // after the ledger has decided (SAFETY 22).
 //
@@ -64,7 +68,8 @@ class SlotExport : private SnapshotConsumer {
   void OnLinkLost();
   // The answer to a proposal that has not ended the move.
   void OnAnswer(const absl::Status& status);
-  // Forwards a write to the plan's slots, unless the snapshot will contain it.
+  // Forwards the part of a write that concerns the plan's slots, unless the snapshot will contain
+  // it. Aborts the move if the write cannot be divided.
   void AddEffect(const Effect& effect);
   // Proposes to abort the move. The ledger may still commit it.
   void Abort(std::string_view reason);
@@ -95,6 +100,7 @@ class SlotExport : private SnapshotConsumer {
   bool OnPart(const SnapshotItem& item) override;
   void OnEncoded(EncodedPiece&& piece) override;
   bool WantsMore() const override { return machine_.wants_entries(); }
+  bool NeedsReadKey() const override;
   uint64_t surplus_bytes() const override;
   void EncodeRest(ChildEncoder::Send send) override;
   void OnHandedOver() override;
@@ -110,7 +116,8 @@ class SlotExport : private SnapshotConsumer {
   // Returns true if this was the last part of the value.
   bool SendPart(EntryParts& parts, const SnapshotItem& item);
   void SendEffect(int database, Args words);
-  void PrepareWalkFor(const Effect& effect);
+  // Makes sure that the keys which are still unsent cannot change the effect's result.
+  void OrderAgainstWalk(const Effect& effect);
   // Returns false if the walk cannot begin yet. A later Step retries.
   bool BeginWalk();
   void ForkForModules();
@@ -133,10 +140,11 @@ class SlotExport : private SnapshotConsumer {
   uint64_t cow_bytes_ = 0;               // SnapshotWalk::cow_bytes() after the last step.
   // Whole databases whose FLUSHDB is in the stream. The walk still hands out their older keys.
   std::set<int> flushed_;
-  bool wants_walk_ = false;       // The walk starts as soon as no other snapshot has the slots.
-  bool sent_ahead_ = false;       // Modules were asked for commands to send ahead of the keys.
-  bool forwards_writes_ = false;  // The walk has started, so its snapshot lacks new writes.
-  bool copy_ended_ = false;       // The machine needs no more keys or writes.
+  bool wants_walk_ = false;          // The walk starts as soon as no other snapshot has the slots.
+  bool sent_ahead_ = false;          // Modules were asked for commands to send ahead of the keys.
+  bool forwards_writes_ = false;     // The walk has started, so its snapshot lacks new writes.
+  bool effects_await_walk_ = false;  // Effects are held until the walk is done.
+  bool copy_ended_ = false;          // The machine needs no more keys or writes.
   bool throttles_writers_ = false;
   bool holds_modules_ = false;               // Modules' commands that may write to the slots wait.
   std::optional<int64_t> writes_fenced_ns_;  // Monotonic time.

@@ -20,6 +20,9 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::StartsWith;
 
+constexpr std::string_view kStayingKey = "{b}";
+constexpr std::string_view kFiller = "{a}filler";
+
 class SlotExportTest : public testing::Test, private JournalSink {
  protected:
   SlotExportTest() {
@@ -41,13 +44,29 @@ class SlotExportTest : public testing::Test, private JournalSink {
     StepUntilIdle();
     ASSERT_EQ(node_.state.fenced(), move_.plan().slots);
   }
+  // Stores the keys in database 1, and begins a walk whose first step stays in database 0.
+  void BeginWalkWithoutSending(const std::vector<std::string>& keys) {
+    for (int i = 0; i < 1000; ++i) client_->Run(StrCat("SET ", kFiller, i, " v"));
+    ASSERT_EQ(client_->Run("SELECT 1"), "+OK\r\n");
+    for (const std::string& key : keys) client_->Run(StrCat("SET ", key, " v"));
+    node_.engine().holds_slot_moves = true;
+    export_.Tick();
+    Receive(FrameKind::kReady);
+    export_.Step([] { return true; });
+    ASSERT_THAT(SentRecords(), IsEmpty());
+  }
+  void Replicate(const std::vector<std::string_view>& words) {
+    node_.engine().journal.Append({.argv = words, .via_replicate = true});
+  }
   // The entries and effects in the stream so far.
   std::vector<std::string> SentRecords() const {
     RecordReader reader;
     reader.Feed(driver_.Stream());
     std::vector<std::string> sent;
     for (Record record; *reader.Next(&record);) {
-      if (record.kind == RecordKind::kEntry) sent.push_back(StrCat("key ", record.entry.key));
+      if (record.kind == RecordKind::kEntry && !record.entry.key.starts_with(kFiller)) {
+        sent.push_back(StrCat("key ", record.entry.key));
+      }
       if (record.kind == RecordKind::kEffect) sent.push_back(StrCat("write ", record.words[1]));
     }
     return sent;
@@ -106,6 +125,43 @@ TEST_F(SlotExportTest, ForwardsOnlyTheWritesThatItsSnapshotLacks) {
   EXPECT_EQ(record.stage, MoveStage::kHeld);
   EXPECT_EQ(record.keys, 1);
   EXPECT_EQ(record.bytes, driver_.Stream().size());
+}
+
+TEST_F(SlotExportTest, Safety59AKeyThatAWriteReadsPrecedesThatWrite) {
+  BeginWalkWithoutSending({"{a}read", "{a}copied"});
+  client_->Run("GET {a}read");
+  client_->Run("COPY {a}copied {a}copy");
+  StepUntilIdle();
+  EXPECT_THAT(SentRecords(), ElementsAre("key {a}copied", "write {a}copied", "key {a}read"));
+}
+
+TEST_F(SlotExportTest, Safety59AModulesEffectAndAllLaterOnesFollowTheSnapshot) {
+  BeginWalkWithoutSending({"{a}unnamed"});
+  Replicate({"SET", "{a}1", "v"});
+  client_->Run("SET {a}2 v");
+  StepUntilIdle();
+  EXPECT_THAT(SentRecords(), ElementsAre("key {a}unnamed", "write {a}1", "write {a}2"));
+}
+
+TEST_F(SlotExportTest, SendsOnlyItsOwnPairsOfAnMsetAcrossSlots) {
+  BeginWalkWithoutSending({});
+  Replicate({"MSET", kStayingKey, "1", "{a}1", "2", kStayingKey, "3", "{a}2", "4"});
+  Replicate({"DEL", kStayingKey});
+  StepUntilIdle();
+  RecordReader reader;
+  reader.Feed(driver_.Stream());
+  std::vector<std::string> words;
+  for (Record record; *reader.Next(&record);) {
+    if (record.kind != RecordKind::kEffect) continue;
+    words.insert(words.end(), record.words.begin(), record.words.end());
+  }
+  EXPECT_THAT(words, ElementsAre("MSET", "{a}1", "2", "{a}2", "4"));
+}
+
+TEST_F(SlotExportTest, AbortsAtAnEffectAcrossSlotsThatCountsItsKeys) {
+  BeginWalkWithoutSending({});
+  Replicate({"MSETEX", "2", kStayingKey, "1", "{a}1", "2"});
+  EXPECT_TRUE(driver_.HasProposed<ledger::MoveAborted>());
 }
 
 TEST_F(SlotExportTest, FencesReadsAndProposesTheCommitOnceTheTargetIsComplete) {

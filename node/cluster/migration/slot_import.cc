@@ -72,6 +72,17 @@ void SlotImport::AbortIfFlushed() {
   if (std::any_of(flushed_.begin(), flushed_.end(), has_keys)) Abort("flushdb came between");
 }
 
+// A replica treats such a write in the same way. It has usually failed on the source too.
+void SlotImport::ReportFailedWrite() {
+  if (staging_ == nullptr || staging_->last_failure().empty()) return;
+  const std::string failure = staging_->last_failure();  // A copy, because Abort frees it.
+  if (env_.engine.config.propagation_error_behavior != PropagationError::kIgnore) {
+    return Abort(failure);
+  }
+  if (std::exchange(reported_failure_, true)) return;
+  env_.log.Warning(StrCat("Plan ", plan().plan.ToHex(), " continues although ", failure));
+}
+
 bool SlotImport::AbortIfFull() {
   MemoryLimit* const limit = env_.engine.memory_limit;
   if (limit == nullptr || limit->Enforce() != MemoryLimit::State::kFull) return false;
@@ -122,6 +133,7 @@ bool SlotImport::Step(absl::FunctionRef<bool()> out_of_time) {
   machine_.Apply(Now(), *staging_, out_of_time, &out);
   Perform(out);
   AbortIfFlushed();
+  ReportFailedWrite();
   return machine_.has_work() || machine_.paused() || phase() == MigrationTarget::Phase::kStoring;
 }
 

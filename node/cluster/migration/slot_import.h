@@ -107,6 +107,8 @@ class SlotImport {
   absl::Time Now() const { return absl::FromUnixNanos(env_.engine.clock.MonotonicNanos()); }
   void Perform(MigrationTarget::Output& out);
   void AbortIfFlushed();
+  // Logs the first forwarded write that has failed, or aborts, as propagation-error-behavior says.
+  void ReportFailedWrite();
   // Evicts as a client's write would. Aborts and returns true if the node is still over maxmemory.
   bool AbortIfFull();
   uint64_t ExemptBytes() const;
@@ -136,6 +138,7 @@ class SlotImport {
   std::unique_ptr<StagingWalk> walk_;  // Not null in kRejournaling.
   bool skipped_pieces_ = false;        // Pieces were staged while the journal had no reader.
   bool holds_requests_ = false;
+  bool reported_failure_ = false;
   int64_t last_frame_ms_ = 0;  // Unix time.
   // Journal::data_offset() after the final record. Files and in-sync replicas must reach it.
   std::optional<uint64_t> final_offset_;

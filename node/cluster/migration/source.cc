@@ -76,7 +76,7 @@ void MigrationSource::AddEffect(int database, Args words, UnixMillis source_now,
   held_effects_.back() += record_;
   held_bytes_ += record_.size();
   if (held_bytes_ > kStreamBacklogMax + record_.size()) {
-    GiveUp(now, "too much was written to these slots while a child process copied them", out);
+    GiveUp(now, "too much was written to these slots before their snapshot was complete", out);
   }
 }
 

@@ -112,12 +112,12 @@ class MigrationSource {
   void AddPart(std::string_view records, bool last, absl::Time now, Output* out);
   // Records from a snapshot's child; `entries` of them end here.
   void AddEncoded(std::string_view records, uint64_t entries, absl::Time now, Output* out);
-  // From this call on, effects wait outside the stream. An effect must follow the entry of its key,
-  // and the child cannot hand out a key early.
+  // From this call on, effects wait outside the stream, so that entries can still precede them.
   void HoldEffects() {
     holds_effects_ = true;
     held_bytes_max_ = kHeldEffectsMax;
   }
+  bool holds_effects() const { return holds_effects_; }
   // Moves held effects into the stream while that has room. True when none is held any more.
   bool ReleaseEffects(absl::Time now, Output* out);
   void AddEffect(int database, Args words, UnixMillis source_now, absl::Time now, Output* out);

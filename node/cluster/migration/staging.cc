@@ -21,12 +21,6 @@ constexpr int64_t kNeverSlow = -1;
 
 constexpr const char* kOtherKey = "the source sent a key of other slots or databases";
 
-// Modules replicate commands that lack the write flag, and send keyless ones ahead of a move.
-bool IsStageable(const Command& command) {
-  return Has(command.flags(), Flag::kModule) ||
-         (Has(command.flags(), Flag::kWrite) && command.has_keys());
-}
-
 // A server alone may have so many databases that it reaches whole ones by their indexes. A staging
 // area keeps keys by slot, and needs these indexes for the whole databases themselves. Each of its
 // ordinary databases is large, so such a server may name the cluster's number of them.
@@ -80,6 +74,8 @@ Staging::Staging(Engine& live, const slots::SlotSet& slots, Reclaimer* reclaimer
   keyspace_.set_access_policy(live.keyspace.access_policy());
   keyspace_.set_lfu_settings(live.keyspace.lfu_settings());
   keyspace_.set_reclaimer(reclaimer);
+  // The source has admitted the writes, so min-replicas-to-write must not stop a script here.
+  engine_.replication.good_replicas = INT64_MAX;
   slow_log_.set_threshold(kNeverSlow);
   notifier_.set_classes(0);
   if (!keyspace_.allows_whole()) return;
@@ -228,31 +224,45 @@ void Staging::FlushWhole(int database) {
   keyspace_.database(database).Flush();
 }
 
+// A built-in command without keys would act on the node instead of these slots. The first key
+// decides, because the files of earlier releases may hold effects that span slots.
+bool Staging::IsPlaceOf(int database, const Command& command, Args words) const {
+  const bool of_module = Has(command.flags(), Flag::kModule);
+  if (database >= keyspace_.database_count()) {
+    return StagesWhole(database) && (of_module || command.has_keys());
+  }
+  slots::KeyRefs keys;
+  if (!command.FindKeys(words, &keys) || keys.empty()) return of_module;
+  return IsPlaceOf(database, words[keys[0].word]);
+}
+
 absl::Status Staging::ApplyEffect(int database, Args words) {
-  const Command* command = engine_.registry.ResolveOriginal(words);
-  const bool whole = StagesWhole(database);
-  if (whole && command != nullptr && FlushesSelectedDatabase(*command)) {
+  const Command* const command = engine_.registry.ResolveOriginal(words);
+  if (command == nullptr || command->spec().handler == nullptr) {
+    constexpr size_t kShownBytesMax = 32;
+    return absl::InvalidArgumentError(StrCat(
+        "this node lacks the command '", words[0].substr(0, kShownBytesMax), "' or its module"));
+  }
+  if (StagesWhole(database) && FlushesSelectedDatabase(*command)) {
     FlushWhole(database);
     return absl::OkStatus();
   }
-  const bool known = whole || database < keyspace_.database_count();
-  if (!known || command == nullptr || !IsStageable(*command)) {
-    return absl::InvalidArgumentError(
-        StrCat("the source sent what changes no key of a slot: ", words[0].substr(0, 32)));
-  }
-  slots::KeyRefs keys;
-  if (!command->FindKeys(words, &keys) ||
-      (keys.empty() ? command->has_keys() : !IsPlaceOf(database, words[keys[0].word]))) {
+  if (!IsPlaceOf(database, *command, words)) {
     return absl::InvalidArgumentError("the source sent a command on other slots");
   }
   client_.database = database;
+  const uint64_t changes = stats_.keyspace_changes;
   dispatcher_.Execute(client_, words, RequestOrigin::kMigration);
-  if (ErrorIn(client_.output).empty()) [[likely]] {
-    client_.output.Clear();
-    return absl::OkStatus();
+  const std::string_view error = ErrorIn(client_.output);
+  // A module's command may write and then reply with an error, as it did on the source.
+  if (!error.empty() && stats_.keyspace_changes == changes) [[unlikely]] {
+    last_failure_ = StrCat(command->full_name(), " failed on the target: ", error);
+    ++live_.stats.replayed_errors;
+    // The source may have run a module's version of this command, which accepts more.
+    if (IsExtensionRow(command->spec())) return absl::FailedPreconditionError(last_failure_);
   }
-  return absl::InternalError(StrCat(
-      command->full_name(), " succeeded at the source but not here: ", client_.output.ToString()));
+  client_.output.Clear();
+  return absl::OkStatus();
 }
 
 void Staging::AdoptInto(Keyspace& live) {

@@ -39,7 +39,8 @@ class Staging : public RecordSink {
   ~Staging() override;
 
   // Error, saying what is wrong, for a record that does not belong into these slots, cannot be
-  // decoded, or does not succeed here as it did at the source.
+  // decoded, or needs a command that this node lacks. As on a replica, a command's error reply
+  // does not end the stream.
   absl::Status Apply(const Record& record) override;
 
   // Moves all keys of the slots, in place of what `live` has there. REQUIRES: not within a command.
@@ -49,6 +50,8 @@ class Staging : public RecordSink {
 
   const Keyspace& keyspace() const { return keyspace_; }
   uint64_t entries() const { return entries_; }  // Applied so far.
+  // Describes the last command that has replied with an error and changed nothing. Usually empty.
+  const std::string& last_failure() const { return last_failure_; }
 
  private:
   // Stands still at the source's time; ticks go on, for the statistics of commands.
@@ -84,6 +87,7 @@ class Staging : public RecordSink {
   };
 
   bool IsPlaceOf(int database, std::string_view key) const;
+  bool IsPlaceOf(int database, const Command& command, Args words) const;
   bool StagesWhole(int database) const;
   void Insert(int database, Entry* entry, uint32_t access_clock);
   absl::Status ApplyEntry(const EntryRecord& entry);
@@ -116,6 +120,7 @@ class Staging : public RecordSink {
   Client client_{0, nullptr};
   std::vector<OpenValue> open_;  // At most kValuesOpenMax; the last one goes on.
   uint64_t entries_ = 0;
+  std::string last_failure_;
 };
 
 }  // namespace slotmesh::node
