@@ -1,6 +1,6 @@
 // What modules see of the cluster, and the way of their messages.
 //
-// Implemented by node/member. Engine thread only.
+// Implemented by node/member. Engine thread only, unless a method says otherwise.
 #ifndef SLOTMESH_MODULES_CLUSTER_VIEW_H_
 #define SLOTMESH_MODULES_CLUSTER_VIEW_H_
 
@@ -36,6 +36,13 @@ class ClusterView {
   virtual slots::SlotSet LocalSlots() const = 0;
   // True for these slots and for one that SETSLOT IMPORTING has opened.
   virtual bool HasKeysOf(slots::Slot slot) const = 0;
+  // True while writes to at least one slot are fenced. For any thread.
+  virtual bool FencesWrites() const = 0;
+  // True if the ledger may give the fenced slot away at any moment, whatever this node does.
+  virtual bool IsCommitting(slots::Slot slot) const = 0;
+  // True on a primary of slots that may have a successor: it hands over, or its lease has ended.
+  // For any thread.
+  virtual bool LacksLease() const = 0;
   // The password of AUTH "internal connection", equal on all members. Empty if the cluster has no
   // secret that is safe to grant all rights by.
   virtual std::string InternalSecret() const = 0;

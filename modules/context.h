@@ -38,6 +38,7 @@ struct RedisModuleCtx {
     kLoad = 1,        // OnLoad, OnUnload.
     kCallback = 2,    // A timer, an event, a filter, a reply, ...: on the engine thread.
     kThreadSafe = 3,  // GetThreadSafeContext.
+    kOfIo = 4,        // GetContextFromIO.
   };
 
   // `client` may be null: replies then go nowhere. Borrows all.
@@ -48,9 +49,12 @@ struct RedisModuleCtx {
         module(whose),
         kind(what),
         client(for_client),
-        database(for_client == nullptr ? 0 : for_client->database) {}
+        database(for_client == nullptr ? 0 : for_client->database) {
+    if (IsOfOneCall()) modules.CountContext(1);
+  }
   ~RedisModuleCtx() {
     FreeTracked();
+    if (IsOfOneCall()) modules.CountContext(-1);
     for (void* block : pool) std::free(block);
   }
   RedisModuleCtx(const RedisModuleCtx&) = delete;
@@ -125,6 +129,8 @@ struct RedisModuleCtx {
   bool is_disconnect_callback = false;
 
  private:
+  // The other kinds are made on a module's request, perhaps by a thread without the lock.
+  bool IsOfOneCall() const { return kind != Kind::kThreadSafe && kind != Kind::kOfIo; }
   bool Remove(void* thing);
   void FreeAllTracked();
 };

@@ -72,7 +72,8 @@ FieldClock RedisModuleKey::field_clock() const {
 
 void RedisModuleKey::LookUpAgain() {
   const IgnoredExpiry ignored(ctx->engine().keyspace, AccessesExpired(mode));
-  entry_ = db().FindRead(key, now_ms(), {.touch = false, .count = false});
+  const bool hidden = writable() && ctx->modules.write_gate().Hides(*ctx, place());
+  entry_ = hidden ? nullptr : db().FindRead(key, now_ms(), {.touch = false, .count = false});
   stamp_ = ctx->modules.keyspace_stamp();
 }
 
@@ -158,8 +159,10 @@ inline void KeyPool::GiveBack(RedisModuleKey* key) {
 
 RedisModuleKey* OpenModuleKey(RedisModuleCtx& ctx, RedisModuleString* name, int mode) {
   const node::HashedKey key = HashName(ctx, *name);
-  const Entry* entry = Find(ctx, key, mode);
   const bool writes = (mode & REDISMODULE_WRITE) != 0;
+  const bool hidden =
+      writes && ctx.modules.write_gate().Hides(ctx, PlaceOfKey(ctx, ctx.database, key));
+  const Entry* entry = hidden ? nullptr : Find(ctx, key, mode);
   const bool read_only = ctx.modules.read_only() || ctx.database == node::kAbsentDatabase;
   if (writes ? read_only : entry == nullptr) return nullptr;
   return ctx.modules.keys().Take(ctx, name, key, mode, entry);

@@ -56,6 +56,12 @@ struct ListWindow {
   std::vector<std::string> elements;
 };
 
+inline WriteGate::Place PlaceOfKey(const RedisModuleCtx& ctx, int database,
+                                   const node::HashedKey& key) {
+  const node::HeldKeys& held = ctx.engine().held_keys;
+  return {database, key.slot, held.any() && held.Contains(key.bytes)};
+}
+
 }  // namespace slotmesh::modules
 
 struct RedisModuleKey {
@@ -76,8 +82,15 @@ struct RedisModuleKey {
     if (entry == nullptr || entry->kind() != T::kKind) return nullptr;
     return static_cast<const T*>(entry->object());
   }
-  // The entry for a change that follows at once. REQUIRES: writable().
+  // The entry for a change that follows at once. REQUIRES: the change is admitted.
   slotmesh::node::EntryRef Write();
+  // Call before the module gets a pointer to its own data in the key. If the key is open for
+  // writing, the module may change that data even after a refusal, so snapshots save it first.
+  void LendValue() {
+    if (!writable()) return;
+    (void)AdmitChangeInPlace();
+    (void)Write();
+  }
   // What was changed is counted, and other handles look again. `entry` is where it is now.
   void Changed(const slotmesh::node::Entry* entry);
   void Delete(bool lazy);
@@ -86,6 +99,12 @@ struct RedisModuleKey {
   slotmesh::node::EntryRef InsertString(std::string_view value);
 
   bool writable() const { return (mode & REDISMODULE_WRITE) != 0; }
+  // False if the key is not open for writing, or if the WriteGate refuses. The second is for a
+  // pointer through which the module may change the value.
+  bool AdmitChange() { return writable() && ctx->modules.write_gate().AdmitChange(*ctx, place()); }
+  bool AdmitChangeInPlace() {
+    return writable() && ctx->modules.write_gate().AdmitChangeInPlace(*ctx, place());
+  }
   slotmesh::node::Database& db() const { return ctx->engine().keyspace.database(database); }
   slotmesh::node::UnixMillis now_ms() const { return ctx->engine().now_ms; }
   // What time it is for a hash's fields.
@@ -107,6 +126,9 @@ struct RedisModuleKey {
  private:
   friend class slotmesh::modules::KeyPool;
 
+  slotmesh::modules::WriteGate::Place place() const {
+    return slotmesh::modules::PlaceOfKey(*ctx, database, key);
+  }
   void LookUpAgain();
   slotmesh::node::EntryRef InsertEntry(slotmesh::node::Entry* entry);
 
@@ -151,7 +173,7 @@ void CloseModuleKey(RedisModuleKey* key);
 template <typename T>
 class CollectionChange {
  public:
-  // REQUIRES: the key is writable, and absent or of this kind.
+  // REQUIRES: the change is admitted, and the key is absent or of this kind.
   explicit CollectionChange(RedisModuleKey& key) : key_(key) {
     if (key.Read() != nullptr) ref_ = key.Write();
     if (ref_) object_ = static_cast<T*>(ref_->object());

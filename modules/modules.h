@@ -27,6 +27,7 @@
 #include "modules/cluster_view.h"
 #include "modules/module.h"
 #include "modules/runtime/descriptors.h"
+#include "modules/write_gate.h"
 #include "node/clients/client_table.h"
 #include "node/commands/server/persistence.h"
 #include "node/commands/server/server.h"
@@ -164,6 +165,14 @@ class Modules : public node::ModulesReport {
   bool has_announced_child() const { return announced_children_ > 0; }
   // fork() for a child that calls modules' code. Logs the cause when it returns -1.
   pid_t Fork();
+  // True while a module's function is on a stack that holds the engine. The node must not fork
+  // then, because the module's fork handlers may wait for a lock that this function holds.
+  bool runs_module_code() const { return open_contexts_ > 0 || runs_own_work(); }
+  void CountContext(int change) { open_contexts_ += change; }
+  // True within work that a module has begun by itself, without a request or a change to react to:
+  // a timer, a thread, a periodic event, a descriptor or a message. See OwnWork.
+  bool runs_own_work() const { return own_work_ > 0; }
+  void CountOwnWork(int change) { own_work_ += change; }
   bool is_child() const { return is_child_; }
   CallbackWatch& callback_watch() { return *callback_watch_; }
 
@@ -201,6 +210,7 @@ class Modules : public node::ModulesReport {
   CallClients& call_clients() { return call_clients_; }
   // Handles on keys.
   KeyPool& keys() { return *keys_; }
+  WriteGate& write_gate() { return write_gate_; }
   // Data types.
   TypeTable& types() { return *types_; }
   Defragmenter& defragmenter() { return *defragmenter_; }
@@ -265,7 +275,22 @@ class Modules : public node::ModulesReport {
   bool has_child_ = false;
   int announced_children_ = 0;
   bool is_child_ = false;
+  int open_contexts_ = 0;  // Those that last for one call of a module's function.
+  int own_work_ = 0;
+  WriteGate write_gate_{*this};
   std::unique_ptr<CallbackWatch> callback_watch_;
+};
+
+// Makes Modules::runs_own_work() true for a scope.
+class OwnWork {
+ public:
+  explicit OwnWork(Modules& modules) : modules_(modules) { modules_.CountOwnWork(1); }
+  ~OwnWork() { modules_.CountOwnWork(-1); }
+  OwnWork(const OwnWork&) = delete;
+  OwnWork& operator=(const OwnWork&) = delete;
+
+ private:
+  Modules& modules_;
 };
 
 }  // namespace slotmesh::modules

@@ -164,6 +164,9 @@ std::unique_ptr<RedisModuleCallReply> RunCall(RedisModuleCtx* ctx, node::Args wo
   call.dry_run = call.dry_run || may_wait;  // The checks come first.
   std::unique_ptr<node::Client> client = modules.call_clients().Take();
   Prepare(*client, *ctx, marks);
+  call.admit_write = [ctx](int slot) {
+    return ctx->modules.write_gate().AdmitChange(*ctx, {ctx->database, slot});
+  };
   call.redis_wording = ctx->module != nullptr && !ctx->module->is_valkey();
   int error = 0;
   if (marks.as_user && client->user == nullptr &&

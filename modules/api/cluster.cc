@@ -115,6 +115,7 @@ class ClusterPart : public ModulePart {
     if (receiver == receivers_.end()) return;
     const Receiver to = *receiver;
     modules_.RunOutsideRequests([&] {
+      const OwnWork own(modules_);
       modules_.CallBack(to.module, [&](RedisModuleCtx& ctx) {
         to.callback(&ctx, sender.c_str(), to.type,
                     reinterpret_cast<const unsigned char*>(message->payload.data()),

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "modules/api/groups.h"
 #include "modules/context.h"
 #include "modules/modules.h"
@@ -21,6 +22,12 @@ namespace {
 constexpr int kDirections = REDISMODULE_EVENTLOOP_READABLE | REDISMODULE_EVENTLOOP_WRITABLE;
 static_assert(Descriptors::kReadable == REDISMODULE_EVENTLOOP_READABLE);
 static_assert(Descriptors::kWritable == REDISMODULE_EVENTLOOP_WRITABLE);
+
+// These callbacks get no context, but may write through a detached one.
+void CallFromLoop(Modules& modules, absl::FunctionRef<void()> callback) {
+  const OwnWork own(modules);
+  modules.CallBack(/*module=*/nullptr, [&](RedisModuleCtx&) { callback(); });
+}
 
 class EventLoopPart : public ModulePart {
  public:
@@ -102,8 +109,7 @@ class EventLoopPart : public ModulePart {
         if (found == watches_.end() || (mask & direction & found->second.mask) == 0) continue;
         const Callback callback =
             direction == REDISMODULE_EVENTLOOP_READABLE ? found->second.read : found->second.write;
-        callback.function(descriptor, callback.data, direction);
-        modules_.TouchKeyspace();
+        CallFromLoop(modules_, [&] { callback.function(descriptor, callback.data, direction); });
       }
     });
   }
@@ -144,8 +150,7 @@ int EventLoopAddOneShot(RedisModuleEventLoopOneShotFunc func, void* user_data) n
   if (func == nullptr) return ResultOf(EINVAL);
   Modules& modules = TheModules();
   modules.host().post([&modules, func, user_data] {
-    modules.RunOutsideRequests([&] { func(user_data); });
-    modules.TouchKeyspace();
+    modules.RunOutsideRequests([&] { CallFromLoop(modules, [&] { func(user_data); }); });
   });
   return REDISMODULE_OK;
 }

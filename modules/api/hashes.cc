@@ -78,7 +78,7 @@ int HashSet(RedisModuleKey* key, int flags, ...) noexcept {
     errno = EINVAL;
   } else if (key->Read() != nullptr && key->ReadOf<Hash>() == nullptr) {
     errno = ENOTSUP;
-  } else if (!key->writable()) {
+  } else if (!key->AdmitChange()) {
     errno = EBADF;
   }
   if (errno != 0) return 0;
@@ -147,7 +147,7 @@ int HashSetStringRef(RedisModuleKey* key, RedisModuleString* field, const char* 
   }
   const std::string_view value(bytes, size);
   if (pair.value == value) return REDISMODULE_OK;
-  if (!key->writable()) return REDISMODULE_ERR;
+  if (!key->AdmitChange()) return REDISMODULE_ERR;
   CollectionChange<Hash> change(*key);
   change.object()->Put(field->view(), value, {.keep_expiry = true}, key->field_clock(),
                        key->ctx->engine().type_settings);

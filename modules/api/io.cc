@@ -165,7 +165,7 @@ void EmitAOF(RedisModuleIO* io, const char* name, const char* format, ...) noexc
 RedisModuleCtx* GetContextFromIO(RedisModuleIO* io) noexcept {
   if (io->ctx == nullptr) {
     io->ctx = std::make_unique<RedisModuleCtx>(TheModules(), io->owner.module,
-                                               RedisModuleCtx::Kind::kCallback, nullptr);
+                                               RedisModuleCtx::Kind::kOfIo, nullptr);
   }
   return io->ctx.get();
 }

@@ -91,7 +91,7 @@ size_t ValueLength(RedisModuleKey* key) noexcept {
 // --- Ending it. ---
 
 int Remove(RedisModuleKey* key, bool lazy) {
-  if (!key->writable()) return REDISMODULE_ERR;
+  if (!key->AdmitChange()) return REDISMODULE_ERR;
   if (key->Read() != nullptr) key->Delete(lazy);
   return REDISMODULE_OK;
 }
@@ -112,7 +112,8 @@ mstime_t GetExpire(RedisModuleKey* key) noexcept {
 int ExpireAt(RedisModuleKey* key, mstime_t expire, node::UnixMillis base) {
   const bool never = expire == REDISMODULE_NO_EXPIRE;
   node::UnixMillis at = node::kNoExpiry;
-  if (!key->writable() || key->Read() == nullptr || (expire < 0 && !never)) return REDISMODULE_ERR;
+  if (!key->AdmitChange() || key->Read() == nullptr || (expire < 0 && !never))
+    return REDISMODULE_ERR;
   if (!never && __builtin_add_overflow(expire, base, &at)) return REDISMODULE_ERR;
   EntryRef ref = key->Write();
   key->db().SetExpiry(ref, key->key, at);
@@ -168,7 +169,7 @@ int GetLFU(RedisModuleKey* key, long long* frequency) noexcept {
 // --- Strings. ---
 
 int StringSet(RedisModuleKey* key, RedisModuleString* value) noexcept {
-  if (!key->writable()) return REDISMODULE_ERR;
+  if (!key->AdmitChange()) return REDISMODULE_ERR;
   if (key->Read() == nullptr) {
     (void)key->InsertString(value->view());
     return REDISMODULE_OK;
@@ -179,17 +180,20 @@ int StringSet(RedisModuleKey* key, RedisModuleString* value) noexcept {
   return REDISMODULE_OK;
 }
 
-// Of an absent key some address, and no bytes. Null for what is no string.
+// Of an absent key some address, and no bytes. Null for what is no string, and if the change is
+// refused.
 char* StringDMA(RedisModuleKey* key, size_t* size, int mode) noexcept {
   *size = 0;
   const Entry* entry = key->Read();
+  const bool changes = (mode & REDISMODULE_WRITE) != 0 && key->writable();
+  if (changes && !key->AdmitChangeInPlace()) return nullptr;
   if (entry == nullptr) {
     key->number.bytes[0] = '\0';
     return key->number.bytes;
   }
   if (!entry->is_string()) return nullptr;
   key->ctx->modules.keys().LendString(*key);
-  if ((mode & REDISMODULE_WRITE) != 0 && key->writable()) {
+  if (changes) {
     EntryRef ref = key->Write();
     char* bytes = key->db().MutableString(ref);
     *size = ref->string_length();
@@ -203,7 +207,7 @@ char* StringDMA(RedisModuleKey* key, size_t* size, int mode) noexcept {
 
 int StringTruncate(RedisModuleKey* key, size_t size) noexcept {
   const Entry* entry = key->Read();
-  if (!key->writable() || size > kStringBytesMax || (entry != nullptr && !entry->is_string())) {
+  if (!key->AdmitChange() || size > kStringBytesMax || (entry != nullptr && !entry->is_string())) {
     return REDISMODULE_ERR;
   }
   if (entry == nullptr && size == 0) return REDISMODULE_OK;

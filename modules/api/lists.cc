@@ -33,7 +33,7 @@ const List* ListWith(RedisModuleKey* key, long index, int mode) {
     errno = EINVAL;
   } else if (list == nullptr) {
     errno = ENOTSUP;
-  } else if ((key->mode & mode) == 0) {
+  } else if (mode == REDISMODULE_WRITE ? !key->AdmitChange() : (key->mode & mode) == 0) {
     errno = EBADF;
   } else if (index < -size || index >= size) {
     errno = EDOM;
@@ -44,7 +44,7 @@ const List* ListWith(RedisModuleKey* key, long index, int mode) {
 int ListPush(RedisModuleKey* key, int where, RedisModuleString* element) noexcept {
   if (key == nullptr || element == nullptr) return Fail(EINVAL);
   if (key->Read() != nullptr && key->ReadOf<List>() == nullptr) return Fail(ENOTSUP);
-  if (!key->writable()) return Fail(EBADF);
+  if (!key->AdmitChange()) return Fail(EBADF);
   if (element->view().size() > List::kElementMax) return Fail(EINVAL);
   CollectionChange<List> change(*key);
   if (change.object() == nullptr) change.Make(std::make_unique<List>());

@@ -34,7 +34,7 @@ int ReleaseKeyMetaClass(int id) noexcept {
 
 int SetKeyMeta(int id, RedisModuleKey* key, uint64_t value) noexcept {
   const std::shared_ptr<MetadataClass> of = Classes().Find(id);
-  if (of == nullptr || key == nullptr || !key->writable()) return REDISMODULE_ERR;
+  if (of == nullptr || key == nullptr || !key->AdmitChange()) return REDISMODULE_ERR;
   node::EntryRef ref = key->Read() == nullptr ? node::EntryRef() : key->Write();
   if (!ref) return REDISMODULE_ERR;
   if (!ref->has_metadata()) key->db().SetMetadata(ref, new KeyMetadata);
@@ -50,7 +50,7 @@ int GetKeyMeta(int id, RedisModuleKey* key, uint64_t* value) noexcept {
     return REDISMODULE_ERR;
   }
   // The module may change what the value points to, so snapshots save the key first.
-  if (key->writable()) (void)key->Write();
+  key->LendValue();
   const std::optional<uint64_t> found = static_cast<KeyMetadata*>(entry->metadata())->Get(*of);
   if (!found.has_value()) return REDISMODULE_ERR;
   *value = *found;

@@ -34,9 +34,14 @@ void LatencyAddSample(const char* event, mstime_t millis) noexcept {
   engine.latency_monitor->Add(event, engine.now_ms / kMillisPerSecond, millis);
 }
 
-// While clients' writes are paused nothing may reach replicas either.
+// True whenever clients' writes wait or are refused. It names no key, so any fenced slot counts.
+// Modules' threads may call it without the lock.
 int AvoidReplicaTraffic() noexcept {
+  const ClusterView* const cluster = TheModules().cluster();
+  if (cluster != nullptr && (cluster->FencesWrites() || cluster->LacksLease())) return 1;
   node::Engine& engine = TheModules().engine();
+  // Valkey runs no timer or thread during MIGRATE. Requests go on here, with their notifications.
+  if (engine.held_keys.any() && engine.running.client == nullptr) return 1;
   return engine.pause.active(engine.now_ms) != node::Pause::Kind::kNone ? 1 : 0;
 }
 

@@ -9,17 +9,26 @@
 #include "node/journal/audience_scope.h"
 #include "slots/hash_slot.h"
 #include "slots/key_spec.h"
+#include "slots/router.h"
 
 namespace slotmesh::modules {
 namespace {
 
-// Of the first key that the words name.
-int SlotOf(const node::Engine& engine, node::Args words) {
-  if (!engine.keyspace.cluster()) return node::kNoSlot;
+// The slot is kNoSlot if the words name no key, or keys of several slots.
+WriteGate::Place PlaceOfEffect(const RedisModuleCtx& ctx, node::Args words) {
+  const node::Engine& engine = ctx.engine();
+  WriteGate::Place place = {ctx.database, node::kNoSlot};
+  if (!engine.keyspace.cluster() && !engine.held_keys.any()) return place;
   const node::Command* command = engine.registry.Resolve(words);
   slots::KeyRefs keys;
-  if (command == nullptr || !command->FindKeys(words, &keys) || keys.empty()) return node::kNoSlot;
-  return slots::HashSlot(words[keys[0].word]);
+  if (command == nullptr || !command->FindKeys(words, &keys)) return place;
+  slots::KeySlots named;
+  for (const slots::KeyRef& key : keys) {
+    named.Add(slots::HashSlot(words[key.word]));
+    place.held |= engine.held_keys.any() && engine.held_keys.Contains(words[key.word]);
+  }
+  if (engine.keyspace.cluster() && !named.cross_slot) place.slot = named.slot;
+  return place;
 }
 
 // A cluster's replica serves commands with the flag may-replicate as reads. It has no lease with
@@ -33,18 +42,24 @@ bool IsReadOnReplica(const node::Engine& engine, const node::CommandContext* com
   return for_client && !Has(command->command().flags(), node::Flag::kWrite);
 }
 
-void Append(RedisModuleCtx* ctx, node::Args words) {
+int Append(RedisModuleCtx* ctx, node::Args words) {
   node::Engine& engine = ctx->engine();
-  if (IsReadOnReplica(engine, ctx->command)) return;
-  const int slot = SlotOf(engine, words);
+  if (IsReadOnReplica(engine, ctx->command)) return REDISMODULE_OK;
+  const WriteGate::Place place = PlaceOfEffect(*ctx, words);
+  if (!ctx->modules.write_gate().AdmitEffect(*ctx, place)) return REDISMODULE_ERR;
+  const int slot = place.slot;
   ++engine.stats.keyspace_changes;
   if (ctx->command == nullptr) ctx->NoteWrite(slot);
   if (ctx->command != nullptr) {
-    ctx->command->Effect(words, slot);
+    ctx->command->Effect(words, slot, /*via_replicate=*/true);
   } else if (engine.journal.active()) {
-    engine.journal.Append(
-        {.database = ctx->database, .slot = slot, .origin = node::Origin::kModule, .argv = words});
+    engine.journal.Append({.database = ctx->database,
+                           .slot = slot,
+                           .origin = node::Origin::kModule,
+                           .argv = words,
+                           .via_replicate = true});
   }
+  return REDISMODULE_OK;
 }
 
 int Replicate(RedisModuleCtx* ctx, const char* name, const char* format, ...) noexcept {
@@ -59,15 +74,13 @@ int Replicate(RedisModuleCtx* ctx, const char* name, const char* format, ...) no
     return REDISMODULE_ERR;
   }
   const node::AudienceScope audience(ctx->engine().journal, request.marks().audience());
-  Append(ctx, request.words());
-  return REDISMODULE_OK;
+  return Append(ctx, request.words());
 }
 
 int ReplicateVerbatim(RedisModuleCtx* ctx) noexcept {
   // Of a command, or of a callback for a client that has waited since one.
   if (ctx->request.empty()) return REDISMODULE_ERR;
-  Append(ctx, ctx->request);
-  return REDISMODULE_OK;
+  return Append(ctx, ctx->request);
 }
 
 const ApiEntry kReplicationFunctions[] = {

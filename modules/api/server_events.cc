@@ -188,7 +188,9 @@ class ServerEventPart : public ModulePart,
   }
   void OnSave(Save what) override {
     if (LagsBehindKeys()) modules_.part<MovedKeys>().DeliverAll();
+    const bool outer = modules_.write_gate().set_saving(true);
     listeners_.Fire(REDISMODULE_EVENT_PERSISTENCE, SaveSubevent(what), nullptr);
+    modules_.write_gate().set_saving(outer);
   }
   bool HearsSaves() const override { return listeners_.Has(REDISMODULE_EVENT_PERSISTENCE); }
   bool LagsBehindKeys() const override { return modules_.backlog() != nullptr; }
@@ -216,9 +218,11 @@ class ServerEventPart : public ModulePart,
     if (!listeners_.Has(REDISMODULE_EVENT_CRON_LOOP)) return;
     RedisModuleCronLoopV1 data{kEventDataVersion,
                                static_cast<int32_t>(modules_.engine().config.hz)};
+    const OwnWork own(modules_);
     listeners_.Fire(REDISMODULE_EVENT_CRON_LOOP, 0, &data);
   }
   void OnLoop(bool before_waiting) override {
+    const OwnWork own(modules_);
     listeners_.Fire(REDISMODULE_EVENT_EVENTLOOP,
                     before_waiting ? REDISMODULE_SUBEVENT_EVENTLOOP_BEFORE_SLEEP
                                    : REDISMODULE_SUBEVENT_EVENTLOOP_AFTER_SLEEP,

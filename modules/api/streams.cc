@@ -39,7 +39,7 @@ int StreamAdd(RedisModuleKey* key, int flags, RedisModuleStreamID* id, RedisModu
     return Fail(EINVAL);
   }
   if (key->Read() != nullptr && key->ReadOf<Stream>() == nullptr) return Fail(ENOTSUP);
-  if (!key->writable()) return Fail(EBADF);
+  if (!key->AdmitChange()) return Fail(EBADF);
   StreamId chosen = automatic ? StreamId{} : IdOf(*id);
   if (!automatic && chosen.is_zero()) return Fail(EDOM);
   absl::InlinedVector<std::string_view, 16> pairs;
@@ -61,7 +61,7 @@ int StreamAdd(RedisModuleKey* key, int flags, RedisModuleStreamID* id, RedisModu
 // The stream for a change; errno says why there is none.
 bool IsOpenForChange(RedisModuleKey* key) {
   if (key->ReadOf<Stream>() == nullptr) return Fail(ENOTSUP) == REDISMODULE_OK;
-  if (!key->writable()) return Fail(EBADF) == REDISMODULE_OK;
+  if (!key->AdmitChange()) return Fail(EBADF) == REDISMODULE_OK;
   return true;
 }
 
@@ -199,7 +199,7 @@ int StreamIteratorNextField(RedisModuleKey* key, RedisModuleString** field,
 int StreamIteratorDelete(RedisModuleKey* key) noexcept {
   StreamWalk* walk = WalkOf(key);
   if (walk == nullptr) return REDISMODULE_ERR;
-  if (!key->writable()) return Fail(EBADF);
+  if (!key->AdmitChange()) return Fail(EBADF);
   if (walk->current.is_zero()) return Fail(ENOENT);
   const bool removed = DeleteEntry(key, walk->current);
   walk->current = {};

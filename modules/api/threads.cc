@@ -21,12 +21,17 @@ class ThreadPart : public ModulePart {
                .before_grant = [&modules] { modules.host().dispatcher.BeginTurn(); },
                .after_grant = [&modules] { modules.host().dispatcher.ServeReadyKeys(); },
                // What is replicated during one hold of the lock is one unit.
-               .on_acquired = [&modules] { modules.engine().journal.BeginUnit(); },
+               .on_acquired =
+                   [&modules] {
+                     modules.CountOwnWork(1);
+                     modules.engine().journal.BeginUnit();
+                   },
                .before_release =
                    [&modules] {
                      modules.TouchKeyspace();
                      modules.RunUnitEnd();
                      modules.engine().journal.EndUnit();
+                     modules.CountOwnWork(-1);
                    }}) {}
 
   void Forget(Module&) override {}

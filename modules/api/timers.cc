@@ -53,6 +53,7 @@ class TimerPart : public ModulePart {
   void FireDue() {
     const int64_t now_ms = NowMillis();
     const auto before = timers_.last_id();
+    const OwnWork own(modules_);
     while (const std::optional<ModuleTimer> timer = timers_.TakeDue(now_ms, before)) {
       modules_.CallBack(timer->module, [&](RedisModuleCtx& ctx) {
         ctx.database = timer->database;

@@ -35,12 +35,12 @@ RedisModuleType* ModuleTypeGetType(RedisModuleKey* key) noexcept {
 void* ModuleTypeGetValue(RedisModuleKey* key) noexcept {
   ModuleValue* value = ValueAt(key);
   if (value == nullptr) return nullptr;
-  if (key->writable()) (void)key->Write();
+  key->LendValue();
   return value->value;
 }
 
 int ModuleTypeSetValue(RedisModuleKey* key, RedisModuleType* type, void* value) noexcept {
-  if (!key->writable()) return REDISMODULE_ERR;
+  if (!key->AdmitChange()) return REDISMODULE_ERR;
   if (key->Read() != nullptr) key->Delete(false);
   key->Insert(new ModuleValue(*type, value));
   return REDISMODULE_OK;
@@ -49,7 +49,7 @@ int ModuleTypeSetValue(RedisModuleKey* key, RedisModuleType* type, void* value) 
 int ModuleTypeReplaceValue(RedisModuleKey* key, RedisModuleType* type, void* fresh,
                            void** old) noexcept {
   ModuleValue* value = ValueAt(key);
-  if (value == nullptr || !key->writable() || value->type != type) return REDISMODULE_ERR;
+  if (value == nullptr || !key->AdmitChange() || value->type != type) return REDISMODULE_ERR;
   const node::EntryRef ref = key->Write();
   if (old != nullptr) *old = value->value;
   value->value = fresh;

@@ -14,7 +14,7 @@ using node::RankInterval;
 using node::Zset;
 
 bool MayHoldZset(RedisModuleKey* key) {
-  return key->writable() && (key->Read() == nullptr || key->ReadOf<Zset>() != nullptr);
+  return key->AdmitChange() && (key->Read() == nullptr || key->ReadOf<Zset>() != nullptr);
 }
 
 struct Addition {

@@ -208,6 +208,7 @@ SnapshotHost Node::Parts::MakeSnapshotHost() {
       .now = [this] { return absl::FromUnixNanos(env.clock.MonotonicNanos()); },
       .limits =
           [this] { return SnapshotLimits::For(engine.used_memory_bytes, config().maxmemory != 0); },
+      .may_fork = [this] { return !modules.runs_module_code(); },
       .fork =
           [this](std::string_view cause) {
             const pid_t child = modules.Fork();

@@ -168,6 +168,7 @@ bool MemberRole::HandOver(const ReplicaAddress& replica, std::function<void(bool
   deps_.approve_replies();
   state_.AwaitHandOver();
   passes_safe_replies_until_ms_ = deps_.engine.now_ms + deps_.engine.config.cluster_node_timeout;
+  state_.set_hands_over(true);
   state_.link().GiveUpLease(true);
   state_.link().Propose(
       PromoteOnRequest(*state_.picture().decided, *state_.self_shard(), *found, is_up),
@@ -176,6 +177,7 @@ bool MemberRole::HandOver(const ReplicaAddress& replica, std::function<void(bool
         if (!status.ok()) state_.link().GiveUpLease(false);
         state_.Refresh();
         FollowMap();
+        state_.set_hands_over(false);
         done(status.ok());
       });
   return true;
@@ -190,9 +192,7 @@ bool MemberRole::HoldsReply(uint64_t offset) {
 
 bool MemberRole::StagesMoves() const { return !deps_.staged.empty() || deps_.imports_running(); }
 
-bool MemberRole::ServesSlots() const {
-  return state_.IsPrimary() && !state_.self_shard()->slots.empty();
-}
+bool MemberRole::ServesSlots() const { return state_.serves_slots(); }
 
 // A slow command must not cause a failover.
 void MemberRole::EngineTurned() { deps_.engine_turned(EngineSilenceMax(deps_.engine.config)); }

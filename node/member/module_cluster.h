@@ -29,6 +29,11 @@ class ModuleCluster : public modules::ClusterView {
   uint32_t protocol() const override { return state_.picture().protocol; }
   slots::SlotSet LocalSlots() const override;
   bool HasKeysOf(slots::Slot slot) const override;
+  bool FencesWrites() const override { return state_.fences_writes(); }
+  bool IsCommitting(slots::Slot slot) const override {
+    return state_.fenced_reads().Contains(slot);
+  }
+  bool LacksLease() const override { return state_.LacksLease(engine_.clock.MonotonicNanos()); }
   std::string InternalSecret() const override;
   bool IsInternalSecret(std::string_view password) const override;
   bool Send(std::string_view node_id, std::string message) override;

@@ -11,6 +11,9 @@ commands:
       If the system refuses the fork, clients wait while the big value is saved. The snapshot fails
       if its buffers reach eight times their limit.
     - >-
+      Clients also wait if a module changes a big value that is not saved yet. The snapshot forks
+      after the module's call has returned.
+    - >-
       Under heavy writing, a snapshot postpones `rdb-save-incremental-fsync`, and then stops
       compressing. `BGSAVE CANCEL` ends a save without an error, but killing `slotmesh-child` fails
       it.

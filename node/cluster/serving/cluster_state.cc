@@ -6,6 +6,7 @@
 #include "node/cluster/link/peers.h"
 #include "node/cluster/serving/request_needs.h"
 #include "node/engine/command_context.h"
+#include "node/engine/failover_pause.h"
 #include "node/resp/errors.h"
 #include "slots/base/host_port.h"
 #include "slots/base/strings.h"
@@ -21,12 +22,6 @@ std::string PrimaryInWords(const slots::SlotMap& map, const slots::ShardInfo& sh
   const slots::NodeInfo* const node = map.FindNode(shard.primary);
   if (node == nullptr) return StrCat("the primary of slot ", shard.slots.Ranges().front().first);
   return StrCat("the primary ", JoinHostPort(node->ip, slots::ClientPort(*node, /*tls=*/false)));
-}
-
-// A shutdown that hands over has a pause of its own, which hides that of the failover.
-bool IsPausedForFailover(const Engine& engine) {
-  return engine.pause.active(engine.now_ms) != Pause::Kind::kNone &&
-         engine.pause.purpose(engine.now_ms) != Pause::Purpose::kClients;
 }
 
 bool MayPark(const SlotRequest& request, const Client& client) {
@@ -220,6 +215,8 @@ void ClusterState::FindDownReason() {
 
 void ClusterState::FinishRefresh() {
   whole_view_.emplace(map(), link_.self(), open_slots_);
+  serves_slots_ = IsPrimary() && !self_shard()->slots.empty();
+  lease_tenure_ = picture_->lease_tenure;
   view_->cluster_ok = down_reason_.empty();
   view_->allow_reads_when_down = engine_.config.cluster_allow_reads_when_down;
   view_->allow_pubsubshard_when_down = engine_.config.cluster_allow_pubsubshard_when_down;
@@ -240,6 +237,7 @@ void ClusterState::RefuseSlots(const slots::SlotSet& slots) {
 void ClusterState::FenceChanged() {
   any_fence_ = !fenced_writes_.empty() || !refused_.empty() || !slowed_.empty() ||
                !held_for_modules_.empty();
+  fences_writes_ = !fenced_writes_.empty();
   engine_.keyspace.set_frozen(fenced_writes_);
 }
 

@@ -6,6 +6,7 @@
 #ifndef SLOTMESH_NODE_CLUSTER_SERVING_CLUSTER_STATE_H_
 #define SLOTMESH_NODE_CLUSTER_SERVING_CLUSTER_STATE_H_
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -103,8 +104,19 @@ class ClusterState {
   const std::string& down_reason() const { return down_reason_; }
   // May this node take writes now (SAFETY 7)? `now_ns` is monotonic.
   bool HasLease(int64_t now_ns) const {
-    return link_.lease().Holds(picture_->lease_tenure, now_ns);
+    return !hands_over_ && link_.lease().Holds(picture_->lease_tenure, now_ns);
   }
+  // While this is on, the node has no lease. The control thread gives it up only a moment later,
+  // and a write in between would miss the next primary.
+  void set_hands_over(bool on) { hands_over_ = on; }
+  // True on the primary of at least one slot. For any thread.
+  bool serves_slots() const { return serves_slots_; }
+  // True on such a primary while it has no lease. For any thread.
+  bool LacksLease(int64_t now_ns) const {
+    return serves_slots_ && (hands_over_ || !link_.lease().Holds(lease_tenure_, now_ns));
+  }
+  // True if fenced() is not empty. For any thread.
+  bool fences_writes() const { return fences_writes_; }
 
   const slots::NodeId& self_id() const { return link_.self(); }
   const slots::NodeInfo& own_info() const { return link_.own_info(); }
@@ -130,6 +142,7 @@ class ClusterState {
   // They have come, or will not: those who wait try again.
   void SettleSlots(const slots::SlotSet& slots);
   const slots::SlotSet& fenced() const { return fenced_writes_; }
+  const slots::SlotSet& fenced_reads() const { return fenced_reads_; }
   // This node has just become a primary: who wants to write waits for its lease, which is on its
   // way. Lets them go on once it is there, or does not come. Called now and then.
   void EndWaitForLease();
@@ -199,8 +212,13 @@ class ClusterState {
   slots::SlotSet refused_;
   slots::SlotSet slowed_;
   slots::SlotSet held_for_modules_;
-  bool any_fence_ = false;              // Any of the four is not empty.
-  int64_t lease_awaited_until_ms_ = 0;  // 0: it is not.
+  bool any_fence_ = false;  // Any of the four is not empty.
+  // A module's thread may read these four without the engine's lock.
+  std::atomic<bool> hands_over_ = false;
+  std::atomic<bool> fences_writes_ = false;
+  std::atomic<bool> serves_slots_ = false;
+  std::atomic<uint64_t> lease_tenure_ = 0;  // The picture's.
+  int64_t lease_awaited_until_ms_ = 0;      // 0: it is not.
   // After a restart, requests wait this long for the first map. 0 once the wait has ended.
   int64_t map_awaited_until_ms_ = 0;
   std::vector<std::function<void()>> later_;
