@@ -1,6 +1,7 @@
-"""What clients feel while slots move: writes that wait, a busy slot, a big value."""
+"""What clients feel while slots move: writes that wait, many keys, a busy slot, a big value."""
 
 import argparse
+import math
 import os
 import subprocess
 import threading
@@ -22,14 +23,16 @@ from harness.slot_moves import (
     move_big_hash,
     preload,
 )
-from harness.slots import hash_slot
+from harness.slots import hash_slot, tag_of_each_slot
 from harness.waits import wait_until
 
 _SLOTS = 5000
 _FENCE_SECONDS = 0.05
+_KEYS = 1_000_000
 _BUSY_TAG = "{busy}"
 _BUSY_KEYS = 200_000
 _FIELDS = 2_000_000
+_FILL = "for i = 1, ARGV[1] do redis.call('SET', KEYS[1] .. i, string.rep('v', 100)) end"
 
 
 class Probe:
@@ -76,6 +79,27 @@ def _back_and_forth(cluster: Cluster, rounds: int) -> list[str]:
     fences = (f"{2 * rounds} moves of {_SLOTS} slots: writes to a moving slot waited at most "
               f"{_FENCE_SECONDS * 1000:.0f} ms in {share:.1%} of {count:.0f} cases")
     return [fences, f"all writes meanwhile: {waits}"]
+
+
+def _many_keys(cluster: Cluster) -> str:
+    """Moves all slots of one primary at once, under writes."""
+    source, target, _ = cluster.nodes
+    slots = cluster.slots_of(source)
+    tags = tag_of_each_slot()
+    with source.connect() as connection:
+        connection.pipeline([("EVAL", _FILL, 1, f"{{{tags[slot]}}}", math.ceil(_KEYS / len(slots)))
+                             for slot in slots])
+    traffic = RawTraffic(cluster, readers=0).start()
+    try:
+        words = ("SLOTSRANGE", min(slots), max(slots), "NODE", target.node_id())
+        begin = time.monotonic()
+        source.call("CLUSTER", "MIGRATESLOTS", *words)
+        state = await_move(source)["state"]
+        seconds = time.monotonic() - begin
+    finally:
+        traffic.stop()
+    return (f"{_KEYS} keys of 100 bytes: {state} after {seconds:.2f} s, the longest write took "
+            f"{traffic.latency(1) * 1000:.1f} ms")
 
 
 def _busy_slot(cluster: Cluster) -> str:
@@ -125,6 +149,7 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
     """All of them, one line a figure."""
     lines = []
     for name, measure in (("fences", lambda cluster: _back_and_forth(cluster, options.rounds)),
+                          ("many", lambda cluster: [_many_keys(cluster)]),
                           ("busy", lambda cluster: [_busy_slot(cluster)]),
                           ("big", lambda cluster: [_big_value(cluster)])):
         cluster = Cluster(settings, os.path.join(folder, name))
