@@ -38,6 +38,8 @@ class ClusterView {
   virtual bool HasKeysOf(slots::Slot slot) const = 0;
   // True while writes to at least one slot are fenced. For any thread.
   virtual bool FencesWrites() const = 0;
+  // From now on, clients' writes to all slots wait while any slot is fenced, and so does expiry.
+  virtual void WidenFences() = 0;
   // True if the ledger may give the fenced slot away at any moment, whatever this node does.
   virtual bool IsCommitting(slots::Slot slot) const = 0;
   // True on a primary of slots that may have a successor: it hands over, or its lease has ended.

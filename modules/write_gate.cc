@@ -68,7 +68,7 @@ WriteGate::State WriteGate::StateOf(const RedisModuleCtx& ctx, Place place) {
   }
   FollowUnit();
   if (held) return State::kLeaving;
-  if (!fenced) return StopsOwnWork(ctx, slot) ? State::kClosed : State::kOpen;
+  if (!fenced) return StateForOwnWork(ctx, slot);
   const bool committing = modules_.cluster()->IsCommitting(static_cast<slots::Slot>(slot));
   return committing ? State::kLeaving : State::kClosed;
 }
@@ -77,21 +77,26 @@ void WriteGate::FollowUnit() {
   const uint64_t unit = modules_.engine().journal.units_begun();
   if (std::exchange(unit_, unit) == unit) return;
   decision_ = Decision::kNone;
-  may_be_replaced_.reset();
+  own_work_state_.reset();
 }
 
 // The work for a blocked client may go on, because that client's reply needs the lease (SAFETY 16).
 // A refusal that the module overlooks could be acknowledged once the lease is back.
-bool WriteGate::StopsOwnWork(const RedisModuleCtx& ctx, int slot) {
-  if (!may_be_replaced_.has_value()) {
-    // A hand-over waits until the replica has all writes, which steady writes would prevent.
-    may_be_replaced_ = modules_.cluster()->LacksLease() || IsPausedForFailover(modules_.engine());
+WriteGate::State WriteGate::StateForOwnWork(const RedisModuleCtx& ctx, int slot) {
+  if (!own_work_state_.has_value()) {
+    // A hand-over first waits until the replica has all writes, which steady writes would prevent.
+    // It then gives up the lease.
+    const bool hands_over = IsPausedForFailover(modules_.engine());
+    const bool lacks_lease = modules_.cluster()->LacksLease();
+    own_work_state_ = hands_over || lacks_lease ? State::kClosed : State::kOpen;
+    if (hands_over && lacks_lease) own_work_state_ = State::kLeaving;
   }
-  if (!*may_be_replaced_ || ctx.blocked_client != nullptr) return false;
+  if (own_work_state_ == State::kOpen || ctx.blocked_client != nullptr) return State::kOpen;
   const node::ServerObserver* const observer = modules_.engine().observer;
-  if (slot == node::kNoSlot || observer == nullptr) return true;
   const auto written = static_cast<slots::Slot>(slot);
-  return !observer->HasWritersIn(slots::SlotSet::Of(written, written));
+  const bool awaited = slot != node::kNoSlot && observer != nullptr &&
+                       observer->HasWritersIn(slots::SlotSet::Of(written, written));
+  return awaited ? State::kOpen : *own_work_state_;
 }
 
 void WriteGate::Refuse(RedisModuleCtx& ctx) {

@@ -10,8 +10,8 @@
 // - A function with a result refuses the change. The unit's effects in closed slots are dropped.
 // - A change through a pointer cannot be refused. It passes with its effect, which aborts a move.
 //
-// It is too late for an abort once a move's commit is proposed, or MIGRATE is sending the key.
-// Everything is refused then, and a key that is opened for writing is absent, as it will be soon.
+// It is too late for that once the commit of a move or a hand-over is proposed, or MIGRATE is
+// sending the key. Everything is refused then, and a key that is opened for writing appears absent.
 //
 // Engine thread, or whoever holds the module lock.
 #ifndef SLOTMESH_MODULES_WRITE_GATE_H_
@@ -56,14 +56,14 @@ class WriteGate {
   State StateOf(const RedisModuleCtx& ctx, Place place);
   // Forgets the decision and the lease of an earlier unit.
   void FollowUnit();
-  bool StopsOwnWork(const RedisModuleCtx& ctx, int slot);
+  State StateForOwnWork(const RedisModuleCtx& ctx, int slot);
   void Refuse(RedisModuleCtx& ctx);
 
   Modules& modules_;
   bool saving_ = false;
   uint64_t unit_ = 0;  // The next two members belong to this value of Journal::units_begun().
   Decision decision_ = Decision::kNone;
-  std::optional<bool> may_be_replaced_;  // Read once, because a lease can end within a unit.
+  std::optional<State> own_work_state_;  // Read once, because a lease can end within a unit.
 };
 
 }  // namespace slotmesh::modules

@@ -1,4 +1,4 @@
-"""Scripts and modules that work on Valkey do not hang a node."""
+"""Scripts and modules that work on Valkey do not hang a node, or stall its expiry."""
 
 from harness.modules import module
 from harness.node import Node
@@ -32,6 +32,14 @@ class ClockTest(OneNodeTest):
         node.call("FUNCTION", "LOAD", library)
         code = WAITS_FOR_THE_CLOCK if command == "EVAL" else "f"
         self.assertEqual(node.call(command, code, 0), b"done")
+
+
+class ExpiryTest(OneNodeTest):
+    def test_keys_expire_in_bulk_while_a_module_listens(self) -> None:
+        # At 16 keys a tick, these would take an hour.
+        node = self.standalone({"loadmodule": module("unruly"), "hz": 1, "dynamic-hz": "no"})
+        node.call("EVAL", "for i = 1, 60000 do redis.call('SET', i, 1, 'PX', 1) end", 0)
+        wait_until(lambda: node.call("DBSIZE") == 0, 30, "all keys have expired")
 
 
 @slotmesh_only("its snapshots")

@@ -240,6 +240,17 @@ class FenceTest(TwoPrimariesTest):
         self.assert_all_accepted_writes_have_moved()
         self.assertEqual(self.client.call("unruly.avoids"), 0)
 
+    def test_a_job_that_obeys_it_misses_no_write_to_another_slot(self) -> None:
+        staying = EARLY + "list"
+        self.client.call("RPUSH", staying, "first")
+        self.client.call("unruly.start", "job", "polite", staying)
+        self.client.call("SET", EARLY, 1)
+        with self.fenced():
+            self.client.send("SET", EARLY, 2)
+            self.source.await_field("clients", "blocked_clients", "1")
+        self.assertEqual(self.client.read(), "OK")
+        self.assertEqual(self.client.call("LLEN", staying), 3)
+
     def test_a_change_through_a_pointer_aborts_the_move_in_time(self) -> None:
         self.client.call("SET", LIST, "00")
         self.client.call("unruly.start", "job", "in-place", LIST)
@@ -292,15 +303,17 @@ class LeaseTest(TwoPrimariesTest):
         self.replica = self.cluster.await_replica(self.source)
         self.client.call("RPUSH", LIST, "first")
 
-    @cases("polite", "rude", "replicate-first", "call")
+    @cases("polite", "rude", "replicate-first", "call", "call-and-replicate")
     def test_a_hand_over_keeps_each_accepted_write_of_a_timer_that_is(self, manner: str) -> None:
         self.client.call("unruly.start", "timer", manner, LIST)
         self.await_more("accepted")
         self.cluster.slotmesh("failover", self.replica.address)
         self.assertEqual(self.replica.call("LLEN", LIST), 1 + self.counts()["accepted"])
 
-    @cases("replicate-first", "call-and-replicate")
-    def test_a_thread_cannot_write_until_the_lease_is_back_by(self, manner: str) -> None:
+    # "call-and-replicate" is missing, because Call also fails while the cluster is down. A module
+    # that then replicates anyway makes its replica differ, as on Valkey.
+    @cases("rude", "replicate-first", "call")
+    def test_a_thread_cannot_write_until_the_lease_is_back_if_it_is(self, manner: str) -> None:
         self.client.call("unruly.start", "thread", manner, LIST)
         # The replica must not take over when it resumes.
         self.replica.call("CONFIG", "SET", "cluster-replica-no-failover", "yes")

@@ -6,6 +6,7 @@
 #include "modules/context.h"
 #include "modules/modules.h"
 #include "modules/process.h"
+#include "modules/runtime/engine_lock.h"
 #include "modules/shared_functions.h"
 #include "modules/string.h"
 #include "node/clients/pubsub.h"
@@ -34,12 +35,28 @@ void LatencyAddSample(const char* event, mstime_t millis) noexcept {
   engine.latency_monitor->Add(event, engine.now_ms / kMillisPerSecond, millis);
 }
 
+// True in a write command, and in the notifications and jobs that follow a change.
+bool ReactsToWrite(const Modules& modules) {
+  if (!modules.engine_lock().on_engine_thread() || modules.runs_own_work()) return false;
+  const node::CommandContext* const running = modules.engine().running.context;
+  return running == nullptr || Has(running->command().flags(), node::Flag::kWrite);
+}
+
 // True whenever clients' writes wait or are refused. It names no key, so any fenced slot counts.
 // Modules' threads may call it without the lock.
 int AvoidReplicaTraffic() noexcept {
-  const ClusterView* const cluster = TheModules().cluster();
-  if (cluster != nullptr && (cluster->FencesWrites() || cluster->LacksLease())) return 1;
-  node::Engine& engine = TheModules().engine();
+  const Modules& modules = TheModules();
+  // A forwarded write has run on its source, whatever this node's own slots do.
+  if (modules.is_staging()) return 0;
+  if (ClusterView* const cluster = modules.cluster(); cluster != nullptr) {
+    // Such a module would skip its part of the writes to other slots during a fence, and a
+    // notification does not come again. So those writes must wait too, as they do on Valkey.
+    const bool reacts = ReactsToWrite(modules);
+    if (reacts) cluster->WidenFences();
+    // Keys expire without a lease too. A failover keeps or loses that together with the reaction.
+    if (cluster->FencesWrites() || (!reacts && cluster->LacksLease())) return 1;
+  }
+  const node::Engine& engine = modules.engine();
   // Valkey runs no timer or thread during MIGRATE. Requests go on here, with their notifications.
   if (engine.held_keys.any() && engine.running.client == nullptr) return 1;
   return engine.pause.active(engine.now_ms) != node::Pause::Kind::kNone ? 1 : 0;

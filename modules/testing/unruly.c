@@ -12,7 +12,8 @@
  *   unruly.counts              counts the accepted, refused and avoided writes, and the missed keys
  *   unruly.stop                ends those writes
  *
- * `who` is "timer", "thread", or "job", which follows each SET. `how` is a name in `manners`.
+ * `who` is "timer", "thread", or "job", which follows each SET and expiry. `how` is a name in
+ * `manners`.
  */
 #include <pthread.h>
 #include <stdatomic.h>
@@ -195,7 +196,7 @@ static void* RunThread(void* own_run) {
 
 static void OnJob(RedisModuleCtx* ctx, void* unused) { Write(ctx); }
 
-static int OnString(RedisModuleCtx* ctx, int type, const char* event, RedisModuleString* key) {
+static int OnEvent(RedisModuleCtx* ctx, int type, const char* event, RedisModuleString* key) {
   if (follows_sets) RedisModule_AddPostNotificationJob(ctx, OnJob, NULL, NULL);
   return REDISMODULE_OK;
 }
@@ -253,6 +254,7 @@ SLOTMESH_MODULE_ENTRY int RedisModule_OnLoad(RedisModuleCtx* ctx, RedisModuleStr
       {"unruly.stop", Stop, "", 0},
   };
   pthread_atfork(LockForFork, UnlockAfterFork, UnlockAfterFork);
-  RedisModule_SubscribeToKeyspaceEvents(ctx, REDISMODULE_NOTIFY_STRING, OnString);
+  RedisModule_SubscribeToKeyspaceEvents(ctx, REDISMODULE_NOTIFY_STRING | REDISMODULE_NOTIFY_EXPIRED,
+                                        OnEvent);
   return CreateCommands(ctx, rows, COUNT_OF(rows));
 }

@@ -97,6 +97,7 @@ void Cron::Tick() {
 // loaded, which says itself what has expired; and a replica's keys are its primary's to remove, as
 // imported ones are their source's.
 bool Cron::MayExpire() const {
+  if (defers_expiry_ != nullptr && defers_expiry_()) return false;
   return engine_.pause.active(engine_.now_ms) == Pause::Kind::kNone && !engine_.loading.active &&
          !engine_.replication.is_replica && !engine_.config.import_mode;
 }
@@ -157,7 +158,8 @@ void Cron::ExpirySlice() {
   const int first = expiry_database_;
   do {
     Database& db = engine_.keyspace.database(expiry_database_);
-    if (db.expiring() + db.with_expiring_parts() > 0) {
+    bool exhausted = false;
+    for (bool more = db.expiring() + db.with_expiring_parts() > 0; more && !exhausted;) {
       const Database::ExpiryStep step = db.ExpireSome(
           engine_.now_ms, pace.slice_buckets - buckets,
           [&] { return spent() >= pace.slice_micros; }, due);
@@ -165,8 +167,11 @@ void Cron::ExpirySlice() {
       for (const std::string& key : step.due_keys) ExpireAlone(db, key);
       for (const std::string& key : step.due_parts) removed += ExpireFields(db.index(), key);
       buckets += step.buckets;
-      if (spent() >= pace.slice_micros || buckets >= pace.slice_buckets) break;
+      exhausted = spent() >= pace.slice_micros || buckets >= pace.slice_buckets;
+      // A step also ends once it has named a few keys, which is far less than a slice can remove.
+      more = step.due_keys.size() >= Database::kDuePartsMax;
     }
+    if (exhausted) break;
     expiry_database_ = std::max(engine_.keyspace.NextIndex(expiry_database_), 0);
   } while (expiry_database_ != first);
   const int64_t micros = spent();

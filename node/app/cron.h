@@ -42,6 +42,8 @@ class Cron {
   void DeferTimeoutsWhile(std::function<bool()> condition) {
     defers_timeouts_ = std::move(condition);
   }
+  // Active expiry rests while `condition` holds.
+  void DeferExpiryWhile(std::function<bool()> condition) { defers_expiry_ = std::move(condition); }
   // DEBUG PAUSE-CRON.
   void set_paused(bool paused) { paused_ = paused; }
   // DEBUG SET-ACTIVE-EXPIRE.
@@ -71,6 +73,7 @@ class Cron {
   boost::asio::steady_timer deadline_timer_;
   std::vector<std::function<void()>> tasks_;
   std::function<bool()> defers_timeouts_;
+  std::function<bool()> defers_expiry_;
   bool stopped_ = false;
   bool paused_ = false;
   bool active_expiry_ = true;

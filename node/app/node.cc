@@ -202,6 +202,7 @@ absl::Status Node::Parts::StartCluster() {
   // A hand-over gives up the lease, without which a synced reply closes its connection or relay.
   cron.DeferTimeoutsWhile(
       [this] { return replication.failover().under_way() && engine.role->PromisesSyncedWrites(); });
+  cron.DeferExpiryWhile([this] { return cluster->state().holds_all_writes(); });
   settings.set_on_tls_loaded([this] { cluster->ReloadCertificates(); });
   return absl::OkStatus();
 }

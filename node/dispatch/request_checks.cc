@@ -213,8 +213,7 @@ Verdict SlotIsServedToModule(Request& r) {
   Verdict routing = SlotIsServed(r);
   const bool asks = Has(r.flags(), Flag::kWrite) && !r.call->dry_run && r.call->admit_write;
   const bool admitted = !asks || r.call->admit_write(r.slot);
-  if (routing || admitted) return routing;
-  return Refused(Code::kTryAgain, errors::kTryAgain);
+  return routing || admitted ? routing : Refused(Code::kTryAgain, errors::kTryAgain);
 }
 
 Verdict OfferedOnThisPort(Request& r) {

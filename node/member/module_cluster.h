@@ -30,6 +30,7 @@ class ModuleCluster : public modules::ClusterView {
   slots::SlotSet LocalSlots() const override;
   bool HasKeysOf(slots::Slot slot) const override;
   bool FencesWrites() const override { return state_.fences_writes(); }
+  void WidenFences() override { state_.WidenFences(); }
   bool IsCommitting(slots::Slot slot) const override {
     return state_.fenced_reads().Contains(slot);
   }

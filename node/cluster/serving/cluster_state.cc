@@ -280,7 +280,7 @@ void ClusterState::LiftFence(const slots::SlotSet& slots) {
   FenceChanged();
   engine_.parking.Release([&](const ParkingLot::Place& place) {
     if (place.reason != ParkReason::kFence) return false;
-    if (place.slot < 0) return fenced_writes_.empty();
+    if (place.slot < 0 || wide_fences_) return fenced_writes_.empty();
     return slots.Contains(static_cast<slots::Slot>(place.slot));
   });
 }
@@ -316,7 +316,8 @@ Verdict ClusterState::Admit(const SlotRequest& request, const Client& client) {
     const bool slowed =
         request.keys.slot >= 0 && ((needs.may_write && slowed_.Contains(slot)) ||
                                    (module_may_write && held_for_modules_.Contains(slot)));
-    if (slowed && may_wait) return Refusal::Wait(ParkReason::kFence);
+    const bool waits = slowed || (needs.may_write && holds_all_writes());
+    if (waits && may_wait) return Refusal::Wait(ParkReason::kFence);
     return std::nullopt;
   }
   if (may_wait) return Refusal::Wait(ParkReason::kFence);

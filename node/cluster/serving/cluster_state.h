@@ -128,6 +128,9 @@ class ClusterState {
 
   const slots::OpenSlots& open_slots() const { return open_slots_; }
   void SetFence(const slots::SlotSet& slots, Fence fence);
+  // From now on, clients' writes to all slots wait while any slot is fenced.
+  void WidenFences() { wide_fences_ = true; }
+  bool holds_all_writes() const { return wide_fences_ && fences_writes_; }
   // Lets everyone who waits for these slots try again.
   void LiftFence(const slots::SlotSet& slots);
   // Clients that write to these slots wait until it is said otherwise, in moments: who copies the
@@ -213,6 +216,7 @@ class ClusterState {
   slots::SlotSet slowed_;
   slots::SlotSet held_for_modules_;
   bool any_fence_ = false;  // Any of the four is not empty.
+  bool wide_fences_ = false;
   // A module's thread may read these four without the engine's lock.
   std::atomic<bool> hands_over_ = false;
   std::atomic<bool> fences_writes_ = false;
