@@ -180,8 +180,8 @@ int StringSet(RedisModuleKey* key, RedisModuleString* value) noexcept {
   return REDISMODULE_OK;
 }
 
-// Of an absent key some address, and no bytes. Null for what is no string, and if the change is
-// refused.
+// An absent key has some address, and no bytes. Returns null for any other value than a string, and
+// if the change is refused.
 char* StringDMA(RedisModuleKey* key, size_t* size, int mode) noexcept {
   *size = 0;
   const Entry* entry = key->Read();

@@ -48,17 +48,17 @@ int AvoidReplicaTraffic() noexcept {
   const Modules& modules = TheModules();
   // A forwarded write has run on its source, whatever this node's own slots do.
   if (modules.is_staging()) return 0;
+  const bool reacts = ReactsToWrite(modules);
   if (ClusterView* const cluster = modules.cluster(); cluster != nullptr) {
     // Such a module would skip its part of the writes to other slots during a fence, and a
     // notification does not come again. So those writes must wait too, as they do on Valkey.
-    const bool reacts = ReactsToWrite(modules);
     if (reacts) cluster->WidenFences();
     // Keys expire without a lease too. A failover keeps or loses that together with the reaction.
     if (cluster->FencesWrites() || (!reacts && cluster->LacksLease())) return 1;
   }
   const node::Engine& engine = modules.engine();
   // Valkey runs no timer or thread during MIGRATE. Requests go on here, with their notifications.
-  if (engine.held_keys.any() && engine.running.client == nullptr) return 1;
+  if (!reacts && engine.held_keys.any()) return 1;
   return engine.pause.active(engine.now_ms) != node::Pause::Kind::kNone ? 1 : 0;
 }
 

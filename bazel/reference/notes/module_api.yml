@@ -17,8 +17,8 @@ directives:
       While the ledger decides a move or a planned failover, a key of those slots appears absent if
       it is opened for writing. `StringDMA` then returns null, and `Replicate` an error. The same
       holds for a key that `MIGRATE` is sending, except in `readonly` commands.
-      `AvoidReplicaTraffic` then returns 1 outside commands. A change that the module makes anyway,
-      through a pointer that it has kept, stays on this node alone.
+      `AvoidReplicaTraffic` then returns 1 for timers and threads. A change that the module makes
+      anyway, through a pointer that it has kept, stays on this node alone.
     - >-
       In a planned failover and without a lease, the rule for fenced slots applies to timers,
       threads, cluster messages, and the cron and event-loop callbacks. Notifications, and the work
