@@ -83,6 +83,9 @@ class Generator:
     def writes(self, request: table.Request, place: Place, repeatable: bool) -> Iterator[Write]:
         """One write of each generator. With `repeatable`, only those that a twin can follow."""
         row = request.name
+        # Behind a fence, a read such as PFCOUNT runs without storing its result. A twin stores it.
+        if repeatable and "readonly" in request.flags:
+            return
         for recipe in recipes.REPEATABLE.get(row, ()):
             yield self.from_recipe(row, recipe, place)
         if request.key_count > 0:
