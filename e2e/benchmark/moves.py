@@ -20,6 +20,7 @@ from harness.slot_moves import (
     begin_move,
     fenced_seconds,
     fill_big_hash,
+    migrations,
     move_big_hash,
     preload,
 )
@@ -94,7 +95,9 @@ def _many_keys(cluster: Cluster) -> str:
         words = ("SLOTSRANGE", min(slots), max(slots), "NODE", target.node_id())
         begin = time.monotonic()
         source.call("CLUSTER", "MIGRATESLOTS", *words)
-        state = await_move(source)["state"]
+        # await_move would poll only every 0.2 s by the end.
+        while (state := migrations(source)[0]["state"]) not in ("success", "failed"):
+            time.sleep(0.01)
         seconds = time.monotonic() - begin
     finally:
         traffic.stop()
