@@ -24,7 +24,11 @@ bool ServesRead(const RedisModuleCtx& ctx) {
 
 bool WriteGate::AdmitChange(RedisModuleCtx& ctx, Place place) {
   const State state = StateOf(ctx, place);
-  if (state == State::kOpen) return true;
+  if (state == State::kOpen) {
+    FollowUnit();
+    has_open_change_ = true;
+    return true;
+  }
   if (state == State::kClosed && decision_ == Decision::kAccepted) return true;
   Refuse(ctx);
   return false;
@@ -41,7 +45,7 @@ bool WriteGate::AdmitChangeInPlace(RedisModuleCtx& ctx, Place place) {
 // it has kept. If it makes a refused change later instead, Refuse withdraws the effect.
 bool WriteGate::AdmitEffect(RedisModuleCtx& ctx, Place place) {
   const State state = StateOf(ctx, place);
-  if (state == State::kOpen) return true;
+  if (state == State::kOpen && !StandsForRefusedChange(place.slot)) return true;
   if (state == State::kClosed && decision_ != Decision::kRefused) return true;
   Refuse(ctx);
   return false;
@@ -77,7 +81,15 @@ void WriteGate::FollowUnit() {
   const uint64_t unit = modules_.engine().journal.units_begun();
   if (std::exchange(unit_, unit) == unit) return;
   decision_ = Decision::kNone;
+  has_open_change_ = false;
   own_work_state_.reset();
+}
+
+// An effect without a single slot does not say which change it repeats. If the unit has made no
+// change, it can only be a refused one.
+bool WriteGate::StandsForRefusedChange(int slot) {
+  FollowUnit();
+  return slot == node::kNoSlot && decision_ == Decision::kRefused && !has_open_change_;
 }
 
 // The work for a blocked client may go on, because that client's reply needs the lease (SAFETY 16).
@@ -104,7 +116,7 @@ void WriteGate::Refuse(RedisModuleCtx& ctx) {
   if (decision_ == Decision::kAccepted) return;  // Its effects belong to changes that were made.
   decision_ = Decision::kRefused;
   modules_.engine().journal.Withdraw([&](int database, int slot) {
-    return StateOf(ctx, {database, slot}) != State::kOpen;
+    return StateOf(ctx, {database, slot}) != State::kOpen || StandsForRefusedChange(slot);
   });
 }
 

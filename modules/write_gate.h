@@ -56,13 +56,15 @@ class WriteGate {
   State StateOf(const RedisModuleCtx& ctx, Place place);
   // Forgets the decision and the lease of an earlier unit.
   void FollowUnit();
+  bool StandsForRefusedChange(int slot);
   State StateForOwnWork(const RedisModuleCtx& ctx, int slot);
   void Refuse(RedisModuleCtx& ctx);
 
   Modules& modules_;
   bool saving_ = false;
-  uint64_t unit_ = 0;  // The next two members belong to this value of Journal::units_begun().
+  uint64_t unit_ = 0;  // The next three members belong to this value of Journal::units_begun().
   Decision decision_ = Decision::kNone;
+  bool has_open_change_ = false;         // A slot that is not closed was changed.
   std::optional<State> own_work_state_;  // Read once, because a lease can end within a unit.
 };
 

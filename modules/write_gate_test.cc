@@ -80,6 +80,19 @@ TEST_F(WriteGateTest, Safety60TheFirstChangeOfAFencedSlotDecidesForItsUnit) {
   EXPECT_FALSE(gate_.Hides(ctx_, kPlace));
 }
 
+TEST_F(WriteGateTest, Safety60AnEffectWithoutASlotFailsWithTheOnlyChangeOfItsUnit) {
+  constexpr WriteGate::Place kNowhere = {.database = 0, .slot = node::kNoSlot};
+  Fence();
+  EXPECT_FALSE(gate_.AdmitChange(ctx_, kPlace));
+  EXPECT_FALSE(gate_.AdmitEffect(ctx_, kNowhere));
+  NextUnit();
+  EXPECT_TRUE(gate_.AdmitEffect(ctx_, kNowhere));
+  NextUnit();
+  EXPECT_TRUE(gate_.AdmitChange(ctx_, kOtherPlace));
+  EXPECT_FALSE(gate_.AdmitChange(ctx_, kPlace));
+  EXPECT_TRUE(gate_.AdmitEffect(ctx_, kNowhere));
+}
+
 TEST_F(WriteGateTest, Safety60NothingPassesOnceTheCommitIsProposed) {
   Fence();
   primary_.committing = true;
