@@ -92,6 +92,10 @@ class PackagesTest(E2eTest):
         self.assertEqual(unit["TimeoutStopSec"], "infinity")
         self.assertEqual(unit["TimeoutStartSec"], "infinity")
 
+    def test_our_unit_restarts_until_the_nodes_address_exists(self):
+        unit = unit_settings(OWN_UNIT)
+        self.assertEqual((unit["Restart"], unit["StartLimitIntervalSec"]), ("on-failure", "0"))
+
     @unittest.skipUnless(shutil.which("systemd-analyze"), "systemd is not installed")
     def test_systemd_accepts_and_enables_our_unit(self):
         root = self.path("root")
