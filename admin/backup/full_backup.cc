@@ -248,6 +248,7 @@ absl::StatusOr<StoredBackup> FullBackupRun::Run(LayoutFinder& finder) {
   }
   RETURN_IF_ERROR(CoverAllSlots(finder));
   RETURN_IF_ERROR(repository_.Put(backup::ManifestName(folder_), backup::ToJson(manifest_)));
+  RETURN_IF_ERROR(backup::CheckFullBackupIsFound(repository_, folder_));
   return StoredBackup{repository_.Locate(folder_), manifest_};
 }
 

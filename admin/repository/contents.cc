@@ -75,6 +75,16 @@ std::string ManifestName(const std::string& folder_of_full_backup) {
   return folder_of_full_backup + "/manifest";
 }
 
+absl::Status CheckFullBackupIsFound(Repository& repository, const std::string& folder) {
+  const absl::StatusOr<std::vector<FullBackup>> fulls = ListFullBackups(repository);
+  if (!fulls.ok()) return fulls.status();
+  if (std::ranges::count(*fulls, folder, &FullBackup::folder) == 0)
+    return absl::FailedPreconditionError(StrCat("the listing of the repository lacks ",
+                                                repository.Locate(folder),
+                                                ", so no restore would find it"));
+  return ReadRecord<FullManifest>(repository, ManifestName(folder)).status();
+}
+
 absl::StatusOr<Contents> ReadContents(Repository& repository, bool with_discarded) {
   absl::StatusOr<std::vector<FullBackup>> fulls = ListFullBackups(repository);
   auto shards = fulls.ok() ? repository.List(kShardsFolder) : fulls.status();

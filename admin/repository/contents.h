@@ -39,6 +39,9 @@ std::string ManifestName(const std::string& folder_of_full_backup);
 
 absl::StatusOr<Contents> ReadContents(Repository& repository, bool with_discarded = false);
 
+// OK if the listing has the full backup in `folder`, and its manifest can be read, as by a restore.
+absl::Status CheckFullBackupIsFound(Repository& repository, const std::string& folder);
+
 // The ids of the clusters that have written the continuous backup and the newest full backup.
 absl::StatusOr<std::vector<std::string>> ReadClusterIds(Repository& repository);
 

@@ -36,6 +36,22 @@ absl::StatusOr<std::vector<std::string>> ObjectFolders(ObjectStore& store) {
 
 }  // namespace
 
+namespace {
+
+// An S3 endpoint that names the bucket too stores and returns objects, but lists none. Backups
+// would then be written that no restore finds. REQUIRES: the repository has its first object.
+absl::StatusOr<Repository> IfListed(Repository repository) {
+  const absl::StatusOr<std::vector<std::string>> names = repository.List("");
+  if (!names.ok()) return names.status();
+  if (std::ranges::count(*names, kRepositoryObject) > 0) return repository;
+  return absl::FailedPreconditionError(
+      StrCat(repository.Locate(kRepositoryObject),
+             " exists, but the listing of its folder lacks it, so no restore would find a backup. "
+             "Check that the S3 endpoint does not name the bucket, in its path or its host"));
+}
+
+}  // namespace
+
 absl::StatusOr<Repository> Repository::Open(const RepositoryOptions& options,
                                             const StoreEnvironment& environment,
                                             const std::string& new_id) {
@@ -52,7 +68,7 @@ absl::StatusOr<Repository> Repository::OpenIn(StoreOpener open_store,
   if (!store.ok()) return store.status();
   Repository repository(std::move(open_store), *std::move(store), {new_id, key});
   const absl::Status head = repository.AdoptIdOf(kRepositoryObject);
-  if (head.ok()) return repository;
+  if (head.ok()) return IfListed(std::move(repository));
   // A flipped bit may also look like another key or format.
   if (!IsFaultOfObject(head) && !absl::IsFailedPrecondition(head)) return head;
   const absl::Status other = repository.AdoptIdOfAnyObject();
@@ -62,7 +78,7 @@ absl::StatusOr<Repository> Repository::OpenIn(StoreOpener open_store,
   if (new_id.empty()) return repository;
   if (absl::IsFailedPrecondition(head)) return head;  // A later release may have written it.
   if (absl::Status written = repository.Put(kRepositoryObject, ""); !written.ok()) return written;
-  return repository;
+  return IfListed(std::move(repository));
 }
 
 absl::StatusOr<Repository> Repository::Reopen() const {

@@ -46,6 +46,14 @@ class S3DemandsTest(FakeAwsTest):
         self.target_options = ["--s3-endpoint", f"{self.aws.endpoint}/storage/v1/"]
         self.back_up_both_ways()
 
+    def test_an_endpoint_that_lists_no_stored_object_takes_no_backup(self) -> None:
+        """Such is an endpoint that names the bucket, which then appears twice in each path."""
+        self.aws.intercept = lambda one: (
+            refusal(404, "NoSuchKey") if "list-type" in one.url.query else None)
+        node = self.standalone()
+        for verb in ("now", "start"):
+            self.assertIn("does not name the bucket", str(self.backup(verb, node=node, code=1)))
+
     def test_a_temporary_redirect(self) -> None:
         other = self.serve()
         self.aws.intercept = lambda one: (307, {"Location": other.endpoint + one.url.geturl()}, b"")

@@ -28,7 +28,7 @@ class MemoryClient final : public ObjectStore {
   }
   absl::StatusOr<std::vector<std::string>> List(const std::string& folder) override {
     if (!Request()) return Failure();
-    const std::string prefix = folder + "/";
+    const std::string prefix = folder.empty() ? "" : folder + "/";
     std::vector<std::string> names;
     for (auto one = store_.objects.lower_bound(prefix);
          one != store_.objects.end() && one->first.starts_with(prefix); ++one) {
