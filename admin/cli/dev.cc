@@ -9,14 +9,19 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "admin/diagnosis/finding.h"
 #include "admin/resp/resp_client.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
 #include "admin/session/process.h"
 #include "admin/session/session.h"
+#include "admin/setup/document.h"
 #include "admin/setup/ports.h"
 #include "slots/base/host_port.h"
+#include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
+#include "slots/base/text_file.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -42,7 +47,32 @@ struct DevNode {
   int single_port() const { return port + kSinglePortOffset; }
   std::string log_path() const { return directory + "/node.log"; }
   std::string pid_path() const { return directory + "/node.pid"; }
+  std::string mark_path() const { return directory + "/dev.mark"; }
 };
+
+// The texts of a folder's mark.
+constexpr char kMadeByDevUp[] =
+    "slotmesh dev up made this folder, so slotmesh dev down --wipe deletes it.";
+constexpr char kFoundByDevUp[] =
+    "slotmesh dev up found this folder, so slotmesh dev down --wipe keeps it.";
+
+// Version 0.2.0 wrote no mark, but only `dev up` puts a node.log beside a nodes.conf.
+bool IsMadeByDevUp(const DevNode& node) {
+  std::error_code error;
+  if (fs::exists(node.mark_path(), error))
+    return ReadFirstLine(node.mark_path()).value_or("") == kMadeByDevUp;
+  return fs::exists(node.log_path(), error) && fs::exists(node.directory + "/nodes.conf", error);
+}
+
+absl::Status MakeNodeFolder(const DevNode& node) {
+  std::error_code error;
+  const bool is_own = fs::create_directories(node.directory, error) || IsMadeByDevUp(node);
+  if (error)
+    return absl::UnavailableError(
+        absl::StrCat("cannot make ", node.directory, ": ", error.message()));
+  return setup::WritePrivateFile(node.mark_path(),
+                                 absl::StrCat(is_own ? kMadeByDevUp : kFoundByDevUp, "\n"));
+}
 
 int NodeCount(const DevOptions& options) { return options.primaries * (options.replicas + 1); }
 
@@ -115,11 +145,7 @@ absl::Status CheckSameNodes(const std::vector<DevNode>& nodes, const fs::path& d
 // True if this call started the process.
 absl::StatusOr<bool> StartNode(const DevNode& node, const std::string& binary,
                                const std::vector<std::string>& more) {
-  std::error_code error;
-  fs::create_directories(node.directory, error);
-  if (error)
-    return absl::UnavailableError(
-        absl::StrCat("cannot make ", node.directory, ": ", error.message()));
+  RETURN_IF_ERROR(MakeNodeFolder(node));
   if (FindDaemon(node.pid_path(), node.directory)) return false;
   // Without a title the process shows its arguments, by which it is found again.
   std::vector<std::string> arguments = {"--port",
@@ -181,9 +207,14 @@ absl::Status GoOnEmpty(const std::vector<DevNode>& nodes, const CliEnvironment& 
   for (const DevNode& node : nodes) {
     auto session = Connect(node, environment);
     if (!session.ok()) return session.status();
-    const absl::Status accepted =
-        session->client->Call<wire::AcceptEmptyReply>(wire::AcceptEmptyRequest()).status();
-    if (!accepted.ok()) return accepted;
+    // The node refuses until it has heard that its replicas have no keys either.
+    for (const absl::Time end = environment.now() + kDevStartTimeout;;
+         environment.sleep(kLookEvery)) {
+      const absl::Status accepted =
+          session->client->Call<wire::AcceptEmptyReply>(wire::AcceptEmptyRequest()).status();
+      if (accepted.ok()) break;
+      if (!absl::IsFailedPrecondition(accepted) || environment.now() >= end) return accepted;
+    }
   }
   return absl::OkStatus();
 }
@@ -382,14 +413,24 @@ absl::StatusOr<DevCluster> DevDown(const DevOptions& options, const CliEnvironme
   std::error_code error;
   std::vector<std::pair<DevNode, pid_t>> running;
   std::vector<fs::path> wiped;
+  std::vector<std::string> kept;
   for (const auto& entry : fs::directory_iterator(directory, error)) {
     int port = 0;
     if (!absl::SimpleAtoi(entry.path().filename().string(), &port)) continue;
     const DevNode node{port, entry.path().string()};
-    if (options.wipe) wiped.push_back(entry.path());
+    if (options.wipe && IsMadeByDevUp(node)) {
+      wiped.push_back(entry.path());
+    } else if (options.wipe) {
+      kept.push_back(node.directory);
+    }
     if (const auto pid = FindDaemon(node.pid_path(), node.directory))
       running.emplace_back(node, *pid);
   }
+  std::ranges::sort(kept);
+  if (!kept.empty())
+    environment.err(absl::StrCat("slotmesh: warning: --wipe keeps ",
+                                 PrintableText(ListOfNames(kept)),
+                                 ", which dev up has not made.\n"));
   DevCluster stopped{.directory = directory.string()};
   for (const auto& [node, pid] : running) stopped.nodes.push_back(ToText(node.address()));
   std::ranges::sort(stopped.nodes);
@@ -403,12 +444,17 @@ absl::StatusOr<DevCluster> DevDown(const DevOptions& options, const CliEnvironme
   for (const auto& [node, pid] : running) {
     if (auto status = StopNode(node, pid, environment); !status.ok()) return status;
   }
-  for (const fs::path& each : wiped) fs::remove_all(each, error);
+  for (const fs::path& each : wiped) {
+    fs::remove_all(each, error);
+    if (error)
+      return absl::FailedPreconditionError(
+          absl::StrCat("cannot delete ", each.string(), ": ", error.message()));
+  }
   environment.out(
       running.empty()
           ? absl::StrCat("Nothing is running in ", directory.string(), ".\n")
           : absl::StrCat("Stopped ", running.size(), running.size() == 1 ? " node" : " nodes",
-                         options.wipe
+                         options.wipe && kept.empty()
                              ? "; the data is gone.\n"
                              : absl::StrCat("; the data stays in ", directory.string(), ".\n")));
   return stopped;
