@@ -10,11 +10,12 @@ import {
   choice, command, facts, measuringText, missingMembers, nodeLink, note, section, swatch, unknown,
 } from "./widgets.js";
 
+// A bar counts only the slots that add to its measure. `having` names what those slots have.
 const MEASURES = {
-  bytes: { label: "Data size", text: format.bytes, rebalanceBy: "memory" },
-  cpuMicros: { label: "CPU", text: format.cpu, rebalanceBy: "cpu" },
-  requests: { label: "Requests", text: format.rate },
-  keys: { label: "Keys", text: format.count },
+  bytes: { label: "Data size", text: format.bytes, having: "keys", rebalanceBy: "memory" },
+  cpuMicros: { label: "CPU", text: format.cpu, having: "requests", rebalanceBy: "cpu" },
+  requests: { label: "Requests", text: format.rate, having: "requests" },
+  keys: { label: "Keys", text: format.count, having: "keys" },
 };
 const HEAVIEST_SHOWN = 10;
 // A bar names up to NAMED_MAX slots that have HEAVY_SHARE of it, and as many whole databases.
@@ -69,8 +70,9 @@ function segmentsOf({ parts, total }) {
   const rest = parts.filter((one) => !named.includes(one) && one[measure] > 0);
   const segments = named.map((one) => ({ name: one.name, value: one[measure], kind: "named" }));
   if (rest.length === 0) return segments;
-  const name = rest.some((one) => one.whole) ? `${format.count(rest.length)} others`
+  const counted = rest.some((one) => one.whole) ? `${format.count(rest.length)} others`
     : format.counted(rest.length, named.length > 0 ? "other slot" : "slot");
+  const name = `${counted} with ${MEASURES[measure].having}`;
   return [...segments, { name, value: sum(rest, (one) => one[measure]), kind: "rest" }];
 }
 
