@@ -6,6 +6,7 @@ genrule(
     name = "embed",
     srcs = [
         "web/api.js",
+        "web/backups.js",
         "web/charts.js",
         "web/cluster.js",
         "web/console.css",

@@ -38,6 +38,10 @@ function shellWord(text) {
 
 export const shellCommand = (words) => words.map(shellWord).join(" ");
 
+// The command line that sends the client command `words` to a member or a standalone node.
+export const callCommand = (member, words) => (
+  shellCommand(["slotmesh", "call", member.address, ...words]));
+
 // The command line that sends `words` to a member, by default the one that serves the page.
 export function toolCommand(cluster, words, member = findMember(cluster, cluster.myself)) {
   return shellCommand(["slotmesh", ...words, ...(member ? ["--node", member.address] : [])]);

@@ -1,7 +1,7 @@
 // Guards the views that show users' data. The password stays in this page's memory.
 
 import { Refusal, get } from "./api.js";
-import { findMember, shellCommand, toolCommand } from "./cluster.js";
+import { callCommand, findMember, toolCommand } from "./cluster.js";
 import { h } from "./dom.js";
 import { command, missingMembers, note } from "./widgets.js";
 
@@ -61,8 +61,7 @@ function form(needs, user) {
 function proposal(cluster) {
   const definition = [PROPOSED.user, "on", `>${PROPOSED.password}`, ...PROPOSED.rules];
   const line = cluster.standalone
-    ? shellCommand(["slotmesh", "call", findMember(cluster, cluster.myself).address,
-      "ACL", "SETUSER", ...definition])
+    ? callCommand(findMember(cluster, cluster.myself), ["ACL", "SETUSER", ...definition])
     : toolCommand(cluster, ["users", "set", ...definition]);
   return h("div", { class: "card proposal" },
     h("h2", {}, "No such user yet?"),

@@ -1,14 +1,15 @@
 // The first view: totals, findings, the last hour, moves, the latest events, shards and backups.
 
+import { backupCard } from "./backups.js";
 import { MAIN_MEASURES, chartCards, loadPast, paintCharts, sceneOf } from "./charts.js";
-import { isOnline, membersOf, shardName, slotCount, sum, toolCommand } from "./cluster.js";
+import { isOnline, membersOf, shardName, slotCount, sum } from "./cluster.js";
 import { h } from "./dom.js";
 import { eventTable } from "./events.js";
 import { findingsSection } from "./findings.js";
 import * as format from "./format.js";
 import { memberList, shardCard } from "./shard_card.js";
 import { numberColumn, table } from "./table.js";
-import { badge, bar, command, note, section, tile } from "./widgets.js";
+import { badge, bar, note, section, tile } from "./widgets.js";
 
 const SLOT_COUNT = 16384;
 const EVENTS_SHOWN = 5;
@@ -90,22 +91,6 @@ function shards(cluster) {
       h("h3", {}, "Outside the shards"), memberList(cluster, cluster.other_members))));
 }
 
-function backups(cluster) {
-  const list = [note("This command lists the restorable moments, and the full backups too:"),
-    command("slotmesh backup list REPOSITORY")];
-  if (cluster.backup_age_seconds === null) {
-    return [h("p", {}, "No continuous backup is running. This command starts one:"),
-      command(toolCommand(cluster, ["backup", "start", "--to", "REPOSITORY"])), list];
-  }
-  const failing = membersOf(cluster).filter((member) => member.backup_failing);
-  return [
-    h("p", {}, `The last restorable moment is ${format.seconds(cluster.backup_age_seconds)} old.`),
-    failing.length > 0 && h("p", { class: "notice warning" },
-      `Uploads fail on ${failing.map((member) => member.address).join(", ")}.`),
-    list,
-  ];
-}
-
 const isNote = (finding) => finding.severity === "info";
 
 export const overview = {
@@ -126,7 +111,7 @@ export const overview = {
       eventTable(cluster, { title: "Latest events", rows: past.events, firstRows: EVENTS_SHOWN }),
     shards(cluster),
     findingsSection("Notes", cluster, cluster.findings.filter(isNote)),
-    section("Backups", h("div", { class: "card" }, backups(cluster))),
+    section("Backups", backupCard(cluster)),
   ],
   paint: (page, cluster, past) => paintCharts(page, sceneOf(cluster, past, "shards")),
 };
