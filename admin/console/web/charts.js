@@ -3,17 +3,17 @@
 import { get } from "./api.js";
 import { membersOf, shardName, shardOf } from "./cluster.js";
 import { h } from "./dom.js";
-import { eventTable, eventsAbout, isIncident, toneOf } from "./events.js";
+import { eventTable, eventsAbout, isIncident } from "./events.js";
 import * as format from "./format.js";
 import { HOUR_SECONDS, loadHistory, nodeLines, shardLines, totalLine } from "./history.js";
-import { loadChartLibrary, plot } from "./plot.js";
+import { MARKS, loadChartLibrary, plot } from "./plot.js";
 import { choice, missingMembers, note, swatch, unknown } from "./widgets.js";
 
 const LEGEND_LINES_MAX = 8;
 const AXIS_SECONDS_MIN = 60;
 const PERIODS = [[HOUR_SECONDS, "Last hour"], [900, "Last 15 min"], [300, "Last 5 min"]];
 const OUTAGE_ENDS = { "shard-down": "shard-up", "majority-lost": "majority-back" };
-const MARK_LEGEND = { error: "▼ failure", warning: "▼ failover", ok: "▲ recovery" };
+const OUTAGE_MARKS = { begins: "failure", ends: "recovery" };
 
 function hitRate(step) {
   const lookups = step.hits_per_second + step.misses_per_second;
@@ -89,16 +89,31 @@ function buildScene(cluster, past, scope, seconds) {
   const to = Math.ceil(Math.max(cluster.now_unix_ms / 1e3, end));
   const from = Math.max(to - seconds, Math.min(to - AXIS_SECONDS_MIN, ...summary.steps.keys()));
   const incidents = events.filter((one) => isIncident(one) && one.unix_ms >= from * 1e3);
-  const marks = incidents.map(
-    (one) => ({ at: Math.min(one.unix_ms / 1e3, to), tone: toneOf(one), text: one.text }));
+  const marks = incidents.map(({ unix_ms: millis, outage, text }) => (
+    { at: Math.min(millis / 1e3, to), kind: OUTAGE_MARKS[outage] ?? "failover", text }));
   const outages = outagesOf(cluster, events, to).filter((outage) => outage.to > from);
   const latest = summary.steps.get(end);
   return { lines, from, to, stepSeconds, marks, outages, incidents, latest };
 }
 
-// The scene (see plot.js) for a result of loadPast(), which caches it. `scope` is "shards",
-// "total", "shard/ID" or "node/ID".
-export function sceneOf(cluster, past, scope, seconds = HOUR_SECONDS) {
+// The charts of all views share the period.
+const chosen = { scope: "shards", seconds: HOUR_SECONDS };
+const periodChoice = () => choice("Period", "period", PERIODS, chosen.seconds);
+
+export const chartActions = {
+  period: { change: (select) => { chosen.seconds = Number(select.value); } },
+};
+
+// A section for charts in another view, with the choice of their period.
+export function chartSection(content) {
+  return h("section", { "data-key": "History" },
+    h("div", { class: "heading" }, h("h2", {}, "History"), periodChoice()), content);
+}
+
+// The scene (see plot.js) of the chosen period for a result of loadPast(), which caches it. `scope`
+// is "shards", "total", "shard/ID" or "node/ID".
+export function sceneOf(cluster, past, scope) {
+  const { seconds } = chosen;
   const key = `${scope} ${seconds}`;
   if (!past.scenes.has(key)) past.scenes.set(key, buildScene(cluster, past, scope, seconds));
   return past.scenes.get(key);
@@ -114,8 +129,9 @@ function legend({ lines, marks, outages }) {
   return h("p", { class: "facts legend" },
     lines.length > LEGEND_LINES_MAX ? `${lines.length} lines. Point at a chart for the highest.`
       : lines.map((line) => h("span", {}, swatch(line.colour), line.name)),
-    Object.entries(MARK_LEGEND).map(([tone, text]) => marks.some((mark) => mark.tone === tone) &&
-      h("span", { class: `toned ${tone}` }, text)),
+    Object.entries(MARKS).map(([kind, { sign, colour }]) => (
+      marks.some((mark) => mark.kind === kind) &&
+        h("span", { style: `color: var(${colour})` }, `${sign} ${kind}`))),
     outages.length > 0 && h("span", {}, swatch("--error-back"), "not serving"),
     h("span", { class: "since" }, "Times in UTC"));
 }
@@ -138,8 +154,7 @@ export function paintCharts(page, scene) {
   }
 }
 
-const chosen = { scope: "shards", seconds: HOUR_SECONDS };
-const chosenScene = (cluster, past) => sceneOf(cluster, past, chosen.scope, chosen.seconds);
+const chosenScene = (cluster, past) => sceneOf(cluster, past, chosen.scope);
 
 export const charts = {
   name: "charts",
@@ -152,7 +167,7 @@ export const charts = {
       ["total", "The total"],
       ...cluster.shards.map((shard) => [`shard/${shard.id}`, `Shard of ${shardName(shard)}`]),
     ], chosen.scope),
-    choice("Period", "period", PERIODS, chosen.seconds),
+    periodChoice(),
   ],
   draw(cluster, past) {
     const scene = chosenScene(cluster, past);
@@ -166,8 +181,5 @@ export const charts = {
     ];
   },
   paint: (page, cluster, past) => paintCharts(page, chosenScene(cluster, past)),
-  actions: {
-    scope: { change: (select) => { chosen.scope = select.value; } },
-    period: { change: (select) => { chosen.seconds = Number(select.value); } },
-  },
+  actions: { scope: { change: (select) => { chosen.scope = select.value; } } },
 };

@@ -10,7 +10,7 @@ const OUTAGE_TONES = { begins: "error", ends: "ok" };
 
 export const isIncident = (event) => Boolean(event.outage) || event.kind === "failover";
 
-export function toneOf(event) {
+function toneOf(event) {
   return OUTAGE_TONES[event.outage] ?? (isIncident(event) ? "warning" : "plain");
 }
 

@@ -14,7 +14,7 @@
 //                                   the view is drawn again, and with `reloads` also loaded again.
 
 import { Refusal, get } from "./api.js";
-import { charts } from "./charts.js";
+import { chartActions, charts } from "./charts.js";
 import { findMember } from "./cluster.js";
 import { h, update } from "./dom.js";
 import { events } from "./events.js";
@@ -30,7 +30,7 @@ import { badge, copyCommand, note } from "./widgets.js";
 const VIEWS = [overview, nodes, node, slots, charts, events, keys, slowLog, clients];
 const CLUSTER_SECONDS = 2;
 const PENDING_SECONDS = 2;
-const SHARED_ACTIONS = { ...tableActions, copy: { click: copyCommand } };
+const SHARED_ACTIONS = { ...chartActions, ...tableActions, copy: { click: copyCommand } };
 
 // Loads a value again and again while the page is visible, and keeps the last one after a failure.
 class Poll {

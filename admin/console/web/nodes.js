@@ -1,6 +1,6 @@
 // The list of all nodes, and the page of one.
 
-import { chartCards, loadPast, paintCharts, sceneOf } from "./charts.js";
+import { chartCards, chartSection, loadPast, paintCharts, sceneOf } from "./charts.js";
 import { findMember, isOnline, membersOf, shardName, shardOf, toolCommand } from "./cluster.js";
 import { h } from "./dom.js";
 import { eventTable, eventsAbout } from "./events.js";
@@ -86,7 +86,7 @@ export const node = {
           shard && shardCard(cluster, shard), identity(cluster, member))),
         rows && eventTable(cluster, { title: "Its events", rows, firstRows: EVENTS_SHOWN }),
       ],
-      past && section("Last hour", chartCards(sceneOf(cluster, past, `node/${id}`))),
+      past && chartSection(chartCards(sceneOf(cluster, past, `node/${id}`))),
     ];
   },
   paint: (page, cluster, past, id) => paintCharts(page, sceneOf(cluster, past, `node/${id}`)),

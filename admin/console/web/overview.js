@@ -1,7 +1,9 @@
 // The first view: totals, findings, the last hour, moves, the latest events, shards and backups.
 
 import { backupCard } from "./backups.js";
-import { MAIN_MEASURES, chartCards, loadPast, paintCharts, sceneOf } from "./charts.js";
+import {
+  MAIN_MEASURES, chartCards, chartSection, loadPast, paintCharts, sceneOf,
+} from "./charts.js";
 import { isOnline, membersOf, shardName, slotCount, sum } from "./cluster.js";
 import { h } from "./dom.js";
 import { eventTable } from "./events.js";
@@ -104,7 +106,7 @@ export const overview = {
       "This node has not reached its cluster. It shows the layout from its own files."),
     tiles(cluster),
     findingsSection("Findings", cluster, cluster.findings.filter((one) => !isNote(one))),
-    section("Last hour", past ? chartCards(sceneOf(cluster, past, "shards"), MAIN_MEASURES)
+    chartSection(past ? chartCards(sceneOf(cluster, past, "shards"), MAIN_MEASURES)
       : h("p", { class: "card note placeholder" }, "Loading…")),
     (cluster.moves.length > 0 || cluster.activity) && moves(cluster),
     past && !cluster.standalone &&

@@ -3,7 +3,7 @@
 // A measure is { title, text(value), value(step) }. A scene is what all charts of a view share:
 //   lines                  See history.js.
 //   from, to, stepSeconds  The time axis, in Unix seconds.
-//   marks                  Each is { at, tone, text }.
+//   marks                  Each is { at, kind, text }. `kind` is a key of MARKS.
 //   outages                Each is { from, to }.
 
 import * as format from "./format.js";
@@ -14,7 +14,17 @@ const TOOLTIP_LINES_MAX = 5;
 const TOOLTIP_MARKS_MAX = 2;
 const THICK_LINES_MAX = 8;
 const MARK_PIXELS = 4;
+const MARK_GAP_PIXELS = 10; // Closer marks of one row are drawn as one.
+const MARK_ROW_PIXELS = 10;
 const AXIS_PIXELS = 62; // The same in all charts, so that equal times line up.
+
+// Marks stand in two rows above the lines, so that a recovery never hides a failure. No shard has
+// their colours. Within a row, an earlier kind hides a later one. Each path starts at its centre.
+export const MARKS = {
+  failure: { sign: "▼", colour: "--error", row: 0, path: "m-4 -4h8l-4 8z" },
+  failover: { sign: "◆", colour: "--muted", row: 0, path: "m0 -4l4 4l-4 4l-4 -4z" },
+  recovery: { sign: "▲", colour: "--text", row: 1, path: "m-4 4h8l-4 -8z" },
+};
 
 export const darkMode = matchMedia("(prefers-color-scheme: dark)");
 export const loadChartLibrary = () => import("./chart.min.js");
@@ -23,7 +33,7 @@ const plots = new Map(); // From each canvas to { chart, scene, dark }.
 
 const colourOf = (name) => getComputedStyle(document.documentElement).getPropertyValue(name);
 
-function drawMarks({ canvas, ctx, chartArea: { top, bottom, height }, scales }) {
+function drawMarks({ canvas, ctx, chartArea: { top, height }, scales }) {
   const scene = plots.get(canvas)?.scene;
   if (!scene) return;
   const pixel = (time) => Math.round(scales.x.getPixelForValue(Math.max(time, scene.from)));
@@ -32,23 +42,26 @@ function drawMarks({ canvas, ctx, chartArea: { top, bottom, height }, scales }) 
   for (const { from, to } of scene.outages) {
     ctx.fillRect(pixel(from), top, pixel(to) - pixel(from), height);
   }
-  for (const { at, tone } of scene.marks) {
-    ctx.fillStyle = colourOf(`--${tone}`);
-    ctx.fillRect(pixel(at), top, 1, height);
-    // A recovery is marked from below, so that it does not hide a failure just before it.
-    const [tip, away] = tone === "ok" ? [bottom, 1] : [top, -1];
-    const base = tip + away * 2 * MARK_PIXELS;
-    const middle = pixel(at) + 0.5;
-    ctx.fill(new Path2D(`M${middle - MARK_PIXELS} ${base}h${2 * MARK_PIXELS}L${middle} ${tip}z`));
+  const drawn = [];
+  for (const [kind, { colour, row, path }] of Object.entries(MARKS)) {
+    ctx.fillStyle = colourOf(colour);
+    for (const mark of scene.marks.filter((one) => one.kind === kind)) {
+      const x = pixel(mark.at);
+      if (drawn.some((one) => one.row === row && Math.abs(one.x - x) < MARK_GAP_PIXELS)) continue;
+      drawn.push({ row, x });
+      ctx.fill(new Path2D(`M${x} ${top - (row + 0.6) * MARK_ROW_PIXELS}${path}`));
+    }
   }
   ctx.restore();
 }
 
 function tooltip(canvas, { text }) {
-  const marksNear = (time) => {
+  const textsNear = (time) => {
     const { marks, stepSeconds, from, to } = plots.get(canvas).scene;
-    const reach = Math.max(stepSeconds, (to - from) * MARK_PIXELS / canvas.clientWidth);
-    return marks.filter(({ at }) => Math.abs(at - time) <= reach).slice(0, TOOLTIP_MARKS_MAX);
+    const reach = Math.max(stepSeconds, (to - from) * MARK_GAP_PIXELS / canvas.clientWidth);
+    const texts = marks.filter(({ at }) => Math.abs(at - time) <= reach).map((mark) => mark.text);
+    const hidden = texts.splice(TOOLTIP_MARKS_MAX);
+    return hidden.length > 0 ? [...texts, `and ${hidden.length} more`] : texts;
   };
   const itemSort = (a, b) => b.raw.y - a.raw.y;
   return {
@@ -58,7 +71,7 @@ function tooltip(canvas, { text }) {
     callbacks: {
       title: ([point]) => point && format.timeOfDay(point.raw.x * 1e3),
       label: ({ dataset, raw }) => ` ${dataset.label}: ${format.atLeast(text(raw.y), raw.partial)}`,
-      footer: ([point]) => point && marksNear(point.raw.x).map((mark) => mark.text),
+      footer: ([point]) => point && textsNear(point.raw.x),
     },
   };
 }
@@ -84,7 +97,7 @@ function createChart(canvas, measure) {
       animation: false,
       parsing: false,
       maintainAspectRatio: false,
-      layout: { padding: { top: 2 * MARK_PIXELS, right: MARK_PIXELS } },
+      layout: { padding: { top: 2 * MARK_ROW_PIXELS, right: MARK_PIXELS } },
       interaction: { mode: "index", axis: "x", intersect: false },
       scales: {
         x: {
