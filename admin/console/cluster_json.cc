@@ -55,6 +55,7 @@ Json MemberJson(const ClusterView& view, const slots::NodeInfo& node, const char
                  {"role", role},
                  {"health", NameOf(state.health)},
                  {"zone", PrintableText(node.zone)},
+                 {"machine", view.machines.Of(node)},
                  {"voter", node.voter}};
   if (state.report.has_value()) AddReport(*state.report, &member);
   // The sizes in a silent member's last report still describe its data. Its traffic is unknown.

@@ -19,6 +19,17 @@ export function sum(rows, value) {
   return rows.reduce((total, row) => total + (value(row) ?? 0), 0);
 }
 
+// Maps each key to its rows, which keep their order.
+export function groupBy(rows, keyOf) {
+  const groups = new Map();
+  for (const row of rows) {
+    const key = keyOf(row);
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key).push(row);
+  }
+  return groups;
+}
+
 export function membersOf(cluster) {
   return [...cluster.shards.flatMap((shard) => shard.members), ...cluster.other_members];
 }
@@ -29,6 +40,22 @@ export function findMember(cluster, id) {
 
 export function shardOf(cluster, member) {
   return cluster.shards.find((shard) => shard.members.includes(member));
+}
+
+const hostOf = (member) => member.address.replace(/:\d+$/, "");
+
+// Maps the `machine` of each member to a name. Members gossip only a hash of cluster-machine. So a
+// machine is named by its members' host if it alone has that host, and otherwise by the hash.
+export function machineNames(cluster) {
+  const members = membersOf(cluster);
+  const machines = groupBy(members, (member) => member.machine);
+  const hosts = groupBy(members, hostOf);
+  return new Map([...machines].map(([machine, own]) => {
+    const host = hostOf(own[0]);
+    const isHost = hosts.get(host).length === own.length &&
+      own.every((member) => hostOf(member) === host);
+    return [machine, isHost ? host : `#${machine.toString(16).padStart(8, "0")}`];
+  }));
 }
 
 // Members announce their own addresses, so these may contain anything.

@@ -1,48 +1,94 @@
 // The list of all nodes, and the page of one.
 
 import { chartCards, chartSection, loadPast, paintCharts, sceneOf } from "./charts.js";
-import { findMember, isOnline, membersOf, shardName, shardOf, toolCommand } from "./cluster.js";
+import {
+  findMember, groupBy, isOnline, machineNames, membersOf, shardName, shardOf, slotCount, sum,
+  toolCommand,
+} from "./cluster.js";
 import { h } from "./dom.js";
 import { eventTable, eventsAbout } from "./events.js";
 import { findingsSection } from "./findings.js";
 import * as format from "./format.js";
 import { healthBadge, lagOf, memberFacts, shardCard } from "./shard_card.js";
 import { numberColumn, table } from "./table.js";
-import { command, facts, nodeLink, note, section, tile } from "./widgets.js";
+import { badge, choice, command, facts, nodeLink, note, section, tile } from "./widgets.js";
 
 const NODES_SHOWN = 100;
 const EVENTS_SHOWN = 5;
+const GROUPINGS = [["machine", "Machine"], ["none", "Nothing"]];
+let [[grouping]] = GROUPINGS;
 
-function nodeRow(cluster, member) {
+function nodeRow(cluster, member, machines) {
   const shard = shardOf(cluster, member);
   const silent = !isOnline(member) && { keys: null, memory_bytes: null };
-  return { ...member, ...silent, shard: shard && shardName(shard), lag: lagOf(cluster, member) };
+  return {
+    ...member,
+    ...silent,
+    machine: machines.get(member.machine),
+    shard: shard && shardName(shard),
+    slots: member.role === "primary" ? slotCount(shard) : 0,
+    vote: member.id === cluster.leader ? "leader" : member.voter ? "yes" : "no",
+    lag: lagOf(cluster, member),
+  };
+}
+
+// Says what the cluster loses if the machine fails.
+function machineHeading(name, rows) {
+  const primaries = sum(rows, (row) => row.role === "primary");
+  const online = sum(rows, isOnline);
+  return facts(h("strong", {}, `Machine ${name}`),
+    format.counted(rows.length, "node"),
+    `${primaries} ${primaries === 1 ? "primary" : "primaries"}`,
+    format.counted(sum(rows, (row) => row.slots), "slot"),
+    format.counted(sum(rows, (row) => row.voter), "voter"),
+    online < rows.length && badge("warning", `${online} of ${rows.length} online`));
+}
+
+function nodeColumns(rows) {
+  const isReplica = (row) => row.role === "replica";
+  const slots = numberColumn("Slots", "slots", format.count);
+  const lag = numberColumn("Lag", "lag", format.bytes);
+  const text = (title, field) => ({ title, labelled: true, value: (row) => row[field] });
+  const names = (row) => `${row.address} ${row.hostname} ${row.machine}`;
+  return [
+    { title: "Node", value: names, cell: nodeLink },
+    { title: "Health", value: (row) => row.health, cell: healthBadge },
+    { title: "Role", value: (row) => (isReplica(row) ? `replica of ${row.shard}` : row.role) },
+    ...(rows.some((row) => row.zone) ? [text("Zone", "zone")] : []),
+    text("Voter", "vote"),
+    { ...slots, cell: (row) => row.role === "primary" && slots.cell(row) },
+    { ...lag, cell: (row) => isReplica(row) && lag.cell(row) },
+    numberColumn("Keys", "keys", format.count),
+    numberColumn("Memory", "memory_bytes", format.bytes),
+    numberColumn("Commands/s", "commands_per_second", format.amount),
+    numberColumn("Clients", "clients", format.count),
+    text("Version", "version"),
+  ];
 }
 
 export const nodes = {
   name: "nodes",
   title: "Nodes",
   clusterOnly: true,
+  controls: () => choice("Group by", "grouping", GROUPINGS, grouping),
   draw(cluster) {
-    const rows = membersOf(cluster).map((member) => nodeRow(cluster, member));
-    const isReplica = (row) => row.role === "replica";
-    const lag = numberColumn("Lag", "lag", format.bytes);
-    const columns = [
-      { title: "Node", value: (row) => `${row.address} ${row.hostname}`, cell: nodeLink },
-      { title: "Health", value: (row) => row.health, cell: healthBadge },
-      { title: "Role", value: (row) => (isReplica(row) ? `replica of ${row.shard}` : row.role) },
-      ...(rows.some((row) => row.zone) ? [{ title: "Zone", value: (row) => row.zone }] : []),
-      numberColumn("Keys", "keys", format.count),
-      numberColumn("Memory", "memory_bytes", format.bytes),
-      numberColumn("Commands/s", "commands_per_second", format.amount),
-      numberColumn("Clients", "clients", format.count),
-      { ...lag, cell: (row) => isReplica(row) && lag.cell(row) },
-      { title: "Version", labelled: true, value: (row) => row.version },
-    ];
-    const keyOf = (row) => row.id;
-    const empty = "This node knows no member yet.";
-    return table({ title: "Members", columns, rows, keyOf, empty, firstRows: NODES_SHOWN });
+    const names = machineNames(cluster);
+    const rows = membersOf(cluster).map((member) => nodeRow(cluster, member, names));
+    const of = (row) => row.machine;
+    const machines = groupBy(rows, of);
+    const heading = (name) => machineHeading(name, machines.get(name));
+    return table({
+      title: "Members",
+      columns: nodeColumns(rows),
+      rows,
+      groups: grouping === "machine" ? { of, heading } : null,
+      keyOf: (row) => row.id,
+      empty: "This node knows no member yet.",
+      firstRows: NODES_SHOWN,
+    }, [...names.values()].some((name) => name.startsWith("#")) &&
+      note("A machine with # is named by a hash of its nodes' cluster-machine."));
   },
+  actions: { grouping: { change: (select) => { grouping = select.value; } } },
 };
 
 function tiles(member) {

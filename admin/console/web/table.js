@@ -8,7 +8,7 @@
 //   kind        Optional. "number" aligns right. "wide" wraps, and has its own line on a phone.
 //   labelled    True if a phone, which shows no columns, must put the title before the value.
 
-import { membersOf } from "./cluster.js";
+import { groupBy, membersOf } from "./cluster.js";
 import { h } from "./dom.js";
 import * as format from "./format.js";
 import { nodeLink, note, time, unknown } from "./widgets.js";
@@ -79,11 +79,26 @@ function cells(columns, row) {
     { "class": kind, "data-label": labelled && title }, cell(row)));
 }
 
+// Orders the rows by the names of their groups, and keeps their order within a group.
+function grouped(rows, groups) {
+  return groups ? [...rows].sort((a, b) => collator.compare(groups.of(a), groups.of(b))) : rows;
+}
+
+function bodies(rows, { columns, keyOf, groups }) {
+  return [...groupBy(rows, groups?.of ?? (() => ""))].map(([name, own]) => (
+    h("tbody", { "data-key": name },
+      groups && h("tr", { class: "group" },
+        h("th", { scope: "rowgroup", colspan: columns.length }, groups.heading(name))),
+      own.map((row) => h("tr", { "data-key": keyOf(row) }, cells(columns, row))))));
+}
+
 // A section with a table. `title` identifies it among the tables of all views. `rows` keep their
 // order until the user sorts them. `empty` is the text for no rows, and `footer` follows the table.
-export function table({ title, columns, rows, keyOf, empty, firstRows = FIRST_ROWS }, ...footer) {
+// The optional `groups` has of(row), which names a row's group, and heading(name).
+export function table(options, ...footer) {
+  const { title, columns, rows, empty, groups, firstRows = FIRST_ROWS } = options;
   const choices = choicesOf(title);
-  const matching = sorted(filtered(rows, columns, choices), columns, choices);
+  const matching = grouped(sorted(filtered(rows, columns, choices), columns, choices), groups);
   const shown = matching.slice(0, firstRows + choices.extraRows);
   return h("section", { "data-key": title },
     h("div", { class: "heading" }, h("h2", {}, title), rows.length > 0 && h("input", {
@@ -97,8 +112,7 @@ export function table({ title, columns, rows, keyOf, empty, firstRows = FIRST_RO
       shown.length === 0 ? note(rows.length === 0 ? empty : "No row matches the filter.")
         : h("table", {},
           h("thead", {}, h("tr", {}, columns.map((column) => heading(column, choices)))),
-          h("tbody", {},
-            shown.map((row) => h("tr", { "data-key": keyOf(row) }, cells(columns, row))))),
+          bodies(shown, options)),
       shown.length < matching.length && h("p", { class: "note spread more" },
         `${format.count(shown.length)} of ${format.count(matching.length)}`,
         h("button", { "type": "button", "data-action": "more" }, "Show more"))),
