@@ -20,6 +20,7 @@ genrule(
         "web/lists.js",
         "web/login.js",
         "web/main.js",
+        "web/node_details.js",
         "web/nodes.js",
         "web/overview.js",
         "web/plot.js",

@@ -36,6 +36,21 @@ Json FindingsJson(const std::vector<Finding>& findings) {
   return list;
 }
 
+Json PersistenceFaultsJson(const HealthReport& report) {
+  static constexpr std::pair<Symptom, const char*> kFaults[] = {
+      {Symptom::kSaveFailed, "The last background save failed."},
+      {Symptom::kAofWriteFailed, "Writes to the append-only file fail."},
+      {Symptom::kAofRewriteFailed, "The last rewrite of the append-only file failed."},
+      {Symptom::kRdbGone, "The RDB file no longer exists."},
+      {Symptom::kAofGone, "The append-only files no longer exist."},
+      {Symptom::kDiskRefusesWrites, "The node refuses writes with MISCONF."}};
+  Json list = Json::array();
+  for (const auto& [symptom, text] : kFaults) {
+    if (report.Has(symptom)) list.push_back(text);
+  }
+  return list;
+}
+
 void AddReport(const HealthReport& report, Json* member) {
   member->update(Json{{"version", report.version},
                       {"keys", report.keys},
@@ -43,6 +58,7 @@ void AddReport(const HealthReport& report, Json* member) {
                       {"maxmemory_bytes", report.memory_limit_bytes},
                       {"clients", report.clients},
                       {"commands_per_second", report.commands_per_second},
+                      {"persistence_faults", PersistenceFaultsJson(report)},
                       {"backup_age_seconds", OrNull(report.backup_age_seconds)},
                       {"backup_failing", report.Has(Symptom::kBackupFailing)}});
 }

@@ -1,17 +1,18 @@
 // The list of all nodes, and the page of one.
 
+import { getMetrics } from "./api.js";
 import { chartCards, chartSection, loadPast, paintCharts, sceneOf } from "./charts.js";
 import {
   findMember, groupBy, isOnline, machineNames, membersOf, shardName, shardOf, slotCount, sum,
-  toolCommand,
 } from "./cluster.js";
 import { h } from "./dom.js";
 import { eventTable, eventsAbout } from "./events.js";
 import { findingsSection } from "./findings.js";
 import * as format from "./format.js";
+import { detailCards, uptimeTile } from "./node_details.js";
 import { healthBadge, lagOf, memberFacts, shardCard } from "./shard_card.js";
 import { numberColumn, table } from "./table.js";
-import { badge, choice, command, facts, nodeLink, note, section, tile } from "./widgets.js";
+import { badge, choice, facts, nodeLink, note, section, tile } from "./widgets.js";
 
 const NODES_SHOWN = 100;
 const EVENTS_SHOWN = 5;
@@ -91,7 +92,7 @@ export const nodes = {
   actions: { grouping: { change: (select) => { grouping = select.value; } } },
 };
 
-function tiles(member) {
+function tiles(member, uptime) {
   const one = (name, field, text, detail) => (
     format.isKnown(member[field]) ? tile(name, text(member[field]), detail) : tile(name, null));
   const stale = !isOnline(member) && "last reported";
@@ -100,15 +101,21 @@ function tiles(member) {
     one("Keys", "keys", format.count, stale),
     one("Memory", "memory_bytes", format.bytes, stale || limit || "no limit"),
     one("Commands/s", "commands_per_second", format.amount),
-    one("Clients", "clients", format.count));
+    one("Clients", "clients", format.count),
+    uptime);
 }
 
 function identity(cluster, member) {
   return h("li", { class: "card" },
     h("h3", {}, "This node"),
     note("Id ", h("code", {}, member.id)),
-    member.version && note(`slotmesh ${member.version}`),
-    isOnline(member) && command(toolCommand(cluster, ["logs"], member)));
+    note(`Machine ${machineNames(cluster).get(member.machine)}`),
+    member.version && note(`slotmesh ${member.version}`));
+}
+
+async function loadNode() {
+  const [past, metrics] = await Promise.all([loadPast(), getMetrics()]);
+  return { ...past, metrics };
 }
 
 export const node = {
@@ -116,17 +123,20 @@ export const node = {
   parent: nodes,
   heading: (cluster, id) => `Node ${findMember(cluster, id)?.address ?? id.slice(0, 8)}`,
   seconds: 10,
-  load: loadPast,
+  load: loadNode,
   drawsAtOnce: true,
   draw(cluster, past, id) {
     const member = findMember(cluster, id);
     if (!member) return note("The cluster has no member with this id.");
     const shard = shardOf(cluster, member);
     const rows = past && eventsAbout(past.events, [member], shard);
+    const metrics = past?.metrics?.node === id ? past.metrics : null;
     return [
       facts(healthBadge(member), ...memberFacts(cluster, member)),
-      tiles(member),
+      tiles(member,
+        past ? uptimeTile(cluster, member, metrics, past.events) : tile("Uptime", "…")),
       findingsSection("Findings", cluster, cluster.findings.filter((one) => one.node === id)),
+      past && section("Process", detailCards(cluster, member, metrics)),
       !cluster.standalone && [
         section("Place in the cluster", h("ul", { class: "cards" },
           shard && shardCard(cluster, shard), identity(cluster, member))),
