@@ -131,11 +131,11 @@ export const node = {
     const shard = shardOf(cluster, member);
     const rows = past && eventsAbout(past.events, [member], shard);
     const metrics = past?.metrics?.node === id ? past.metrics : null;
+    const uptime = past ? uptimeTile(cluster, member, metrics, past.events) : tile("Uptime", "…");
     return [
       facts(healthBadge(member), ...memberFacts(cluster, member)),
-      tiles(member,
-        past ? uptimeTile(cluster, member, metrics, past.events) : tile("Uptime", "…")),
-      findingsSection("Findings", cluster, cluster.findings.filter((one) => one.node === id)),
+      h("div", { class: "summary" }, tiles(member, uptime),
+        findingsSection("Findings", cluster, cluster.findings.filter((one) => one.node === id))),
       past && section("Process", detailCards(cluster, member, metrics)),
       !cluster.standalone && [
         section("Place in the cluster", h("ul", { class: "cards" },

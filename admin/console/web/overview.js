@@ -104,8 +104,8 @@ export const overview = {
   draw: (cluster, past) => [
     cluster.remembered && h("p", { class: "notice warning" },
       "This node has not reached its cluster. It shows the layout from its own files."),
-    tiles(cluster),
-    findingsSection("Findings", cluster, cluster.findings.filter((one) => !isNote(one))),
+    h("div", { class: "summary" }, tiles(cluster),
+      findingsSection("Findings", cluster, cluster.findings.filter((one) => !isNote(one)))),
     chartSection(past ? chartCards(sceneOf(cluster, past, "shards"), MAIN_MEASURES)
       : h("p", { class: "card note placeholder" }, "Loading…")),
     (cluster.moves.length > 0 || cluster.activity) && moves(cluster),
