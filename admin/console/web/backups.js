@@ -25,15 +25,16 @@ function withoutBackup(cluster) {
 }
 
 export function backupCard(cluster) {
-  const members = membersOf(cluster);
+  const age = cluster.backup_age_seconds;
+  // A dead member's last report may describe a backup that has been stopped since.
+  const members = membersOf(cluster).filter((member) => age !== null || isOnline(member));
   const recorders = members.filter(
     (member) => format.isKnown(member.backup_age_seconds) || member.backup_failing);
   if (recorders.length === 0) return withoutBackup(cluster);
-  const age = cluster.backup_age_seconds;
   const failing = members.filter((member) => member.backup_failing);
   const isBehind = age === null || age > AGE_SECONDS_MAX;
   const fault = failing.length > 0 ? "failing" : isBehind && "behind";
-  return h("div", { class: fault ? "card finding warning" : "card" },
+  return h("div", { class: `card backup ${fault ? "warning" : ""}` },
     h("p", {}, fault ? badge("warning", fault) : badge("ok", "up to date"), " ",
       age === null ? "Not all primaries report a restorable moment."
         : `The last restorable moment is ${format.seconds(age)} old.`),
