@@ -70,13 +70,21 @@ class BrowserTest(SkewedTest):
 
         wait_until(drawn, _STEPS_SECONDS, f"{title} of {node} reaches {least}", pause=0.3)
 
-    def is_marked(self, title: str, tone: str) -> bool:
-        """True if the chart's canvas has a pixel in the colour of that tone."""
-        return any(self.each(f"{part(title)} canvas", f"""{{
-            const copy = new OffscreenCanvas(one.width, one.height).getContext("2d");
+    def marks(self, title: str, colour: str) -> int:
+        """Counts a chart's separate marks in a colour of console.css. None may cover the lines."""
+        [[count, covers]] = self.each(f"{part(title)} canvas", f"""{{
+            const copy = new OffscreenCanvas(one.width, one.height)
+                .getContext("2d", {{ willReadFrequently: true }});
             copy.drawImage(one, 0, 0);
-            copy.fillStyle = getComputedStyle(one).getPropertyValue("--{tone}");
+            copy.fillStyle = getComputedStyle(one).getPropertyValue("--{colour}");
             copy.fillRect(0, 0, 1, 1);
-            const all = new Uint32Array(copy.getImageData(0, 0, one.width, one.height).data.buffer);
-            return all.includes(all[0], 1);
-        }}"""))
+            const pixels = (...box) => new Uint32Array(copy.getImageData(...box).data.buffer);
+            const [wanted] = pixels(0, 0, 1, 1);
+            const {{ left, top, width, height }} = Chart.getChart(one).chartArea;
+            const columns = Array.from({{ length: one.width - left }},
+                (_, x) => pixels(left + x, 0, 1, top).includes(wanted));
+            return [columns.filter((has, x) => has && !columns[x - 1]).length,
+                pixels(left, top + 1, width, height - 1).includes(wanted)];
+        }}""")
+        self.assertFalse(covers, f"marks in --{colour} cover the lines")
+        return int(count)

@@ -1,5 +1,6 @@
 """What the console and `slotmesh check` show before, during and after the death of a shard."""
 
+from harness.browser import PHONE
 from harness.console import BrowserTest, part
 from harness.on_call import await_reported_keys, shown_member
 from harness.skewed import repeated
@@ -40,6 +41,20 @@ class ConsoleOutageTest(BrowserTest):
         third.kill()
         self.assertNotIn("recover-quorum", self.browser.await_text("majority-away", "Last resort"))
 
+    def test_a_phone_shows_the_findings_first_and_the_nodes_values_in_columns(self):
+        first, _, _, replica = self.form(4, 1, OPTIONS)
+        replica.kill()
+        self.visit(first, device=PHONE)
+        self.browser.await_text("node-down", within=part("Findings"))
+        findings, tiles = (self.each(one, "one.getBoundingClientRect().top")[0]
+                           for one in (".finding", ".tiles"))
+        self.assertLess(findings, min(tiles, PHONE["viewport"]["height"] / 2))
+        self.go_to("nodes")
+        for label in ("Keys", "Memory", "Clients"):
+            edges = self.each(f"td[data-label={label}]", "one.getBoundingClientRect().left")
+            self.assertEqual(edges, edges[:1] * 4, label)
+        self.inspect("phone-nodes")
+
     def test_a_dead_shard_is_unserved_and_unknown_but_never_zero(self):
         first, dead, _ = self.form(3, options=OPTIONS)
         self.fill(first, 30, 10)
@@ -74,7 +89,7 @@ class ConsoleOutageTest(BrowserTest):
         self.fill(dead, 50, 10)
         self.visit(first, "charts")
         self.await_points("Keys", dead, 50, count=2)
-        self.assertFalse(self.is_marked("Keys", "error"))
+        self.assertEqual(self.marks("Keys", "error"), 0)
         dead.kill()
         self.browser.await_text("≥ 30", within=part("Keys"))
         self.browser.await_text(f"{dead.address} failed", "stopped serving")
@@ -82,10 +97,10 @@ class ConsoleOutageTest(BrowserTest):
         self.await_points("Keys", dead, 50)
         points = self.lines("Keys")[dead.address]
         self.assertEqual(set(points[points.index(50):]), {50, None})
-        self.assertEqual([self.is_marked("Keys", tone) for tone in ("error", "ok")], [True, False])
+        self.assertEqual([self.marks("Keys", one) > 0 for one in ("error", "text")], [True, False])
         dead.start()
         self.browser.await_text(f"{dead.address} is back", "serves again")
-        self.assertTrue(self.is_marked("Keys", "ok"))
+        self.assertGreater(self.marks("Keys", "text"), 0)
         self.go_to("events")
         self.browser.do("select", "select", 1)
         self.assertNotIn("joined", self.browser.await_text("stopped serving", "serves again"))

@@ -2,9 +2,11 @@
 
 import json
 import os
+import time
 
 from harness.browser import PHONE
 from harness.console import BrowserTest, part
+from harness.console_data import api
 from harness.node import Node
 from harness.on_call import Operator, page
 from harness.ports import lease_ports
@@ -27,7 +29,7 @@ class ConsoleViewsTest(BrowserTest):
         self.visit(first, "slots")
         # The very first ranking is right, although the nodes begin with estimates.
         self.assertIn(heavy, self.browser.await_text("Slot", within=f"{part('Heaviest')} tbody tr"))
-        self.browser.await_text(first.address, heavy, "other slots", within=".bars li")
+        self.browser.await_text(first.address, heavy, "other slots with keys", within=".bars li")
         self.browser.await_text(second.address, "Whole database 4", within=".bars li + li")
         [share] = self.each(part(heavy), "one.offsetWidth / one.parentNode.offsetWidth")
         self.assertAlmostEqual(share, 0.45, delta=0.1)
@@ -59,6 +61,97 @@ class ConsoleViewsTest(BrowserTest):
         self.inspect("node")
         self.visit(nodes[0], "node/nobody")
         self.browser.await_text("no member with this id")
+
+    def test_nodes_are_grouped_by_machine_and_show_their_slots_and_votes(self):
+        for name in ("", "rack-1", ""):
+            self.make_node({**OPTIONS, **({"cluster-machine": name} if name else {})})
+        first, apart, third = self.form(3)
+        self.visit(first, "nodes")
+        wait_until(lambda: len(self.each(".group")) == 2, 20, "two machines", pause=0.1)
+        groups = self.each("tbody", "[...one.querySelectorAll('a')].map((link) => link.text)")
+        self.assertCountEqual(groups, [[first.address, third.address], [apart.address]])
+        slots = [len(self.cluster.slots_of(node)) for node in (first, apart, third)]
+        self.browser.await_text("2 nodes", "2 primaries", f"{slots[0] + slots[2]:,} slots")
+        self.browser.do("select", "select", 1)
+        self.assertEqual(self.each(".group"), [])
+        self.assertEqual(self.each("td[data-label=Slots]"), [f"{one:,}" for one in slots])
+        wait_until(lambda: sorted(self.each("td[data-label=Voter]")) == ["leader", "yes", "yes"],
+                   20, "all vote", pause=0.1)
+        self.assert_no_problems()
+
+    def test_a_nodes_page_has_uptime_and_persistence_and_commands_for_what_is_private(self):
+        own, other, _ = self.form(3, options={**OPTIONS, "maxclients": 777})
+        own.call("CONFIG", "SET", "masterauth", "hush-hush")
+        own.call("SAVE")
+        operator = Operator(self.settings, self.home)
+        self.visit(own, f"node/{own.node_id()}")
+        self.assertRegex(self.browser.await_text("Last RDB save", within=part("Persistence")),
+                         r"Append-only file\s+\d.*B\s+Last RDB save\s+\d+ s ago")
+        self.assertRegex(self.browser.await_text(within=part("Uptime")), r"^Uptime\s+\d+ \w+$")
+        self.browser.await_text("777", within=part("Settings"))
+        self.assertNotIn("hush-hush", self.browser.await_text())
+        for title, shown in (("Persistence", "aof_enabled:1"), ("Settings", "maxclients"),
+                             ("Log", "DB saved on disk")):
+            self.assertIn(shown, operator.type_command(*self.each(f"{part(title)} code")))
+
+        self.visit(own, f"node/{other.node_id()}")
+        self.browser.await_text("≥", "since it joined", within=part("Uptime"))
+        self.assertNotIn("Last RDB save", self.browser.await_text("no failed save"))
+        other.stop()
+        other.start()
+        self.browser.await_text("since its last recorded restart", within=part("Uptime"))
+        # A folder in the place of the RDB file makes the save fail.
+        rdb = os.path.join(other.call("CONFIG", "GET", "dir")[1].decode(), "dump.rdb")
+        if os.path.exists(rdb):
+            os.remove(rdb)
+        os.mkdir(rdb)
+        self.addCleanup(os.rmdir, rdb)
+        other.call("BGSAVE")
+        self.browser.await_text("background save failed", within=part("Persistence"))
+        self.inspect("other-node")
+
+    def test_close_marks_become_one_above_the_lines_and_each_view_offers_the_period(self):
+        [node] = self.form(1)
+        now = int(time.time())
+        history = api(node, "history")
+        step = {**dict.fromkeys(history["columns"], 1), "unix_seconds": now // 10 * 10 - 3000}
+        history.update(steps=[step], nodes=[{"id": node.node_id(), "steps": [[*step.values()]]}])
+        events = [{"unix_ms": (now - age) * 1000, "kind": "failover", "text": "", "outage": ""}
+                  for age in (100, 130, 160, 1500)]
+        answers = {"api/events": {"events": events}, "api/history*": history}
+        self.browser.open(f"http://{node.metrics_address}/", answers=answers)
+        self.browser.await_text("◆ failover")
+        self.assertEqual(self.marks("Requests", "muted"), 2)
+        self.browser.do("select", "[data-action=period]", 2)
+        span = "Chart.getChart(one).scales.x.max - Chart.getChart(one).scales.x.min"
+        self.assertEqual(set(self.each("canvas", span)), {300})
+        self.assertEqual(self.marks("Requests", "muted"), 3)
+        self.browser.do("click", "a.node")
+        self.browser.await_text("Engine CPU")
+        self.assertEqual(set(self.each("canvas", span)), {300})
+        self.browser.do("select", "[data-action=period]", 1)
+        self.assertEqual(set(self.each("canvas", span)), {900})
+        self.assert_no_problems()
+
+    def test_the_backups_card_warns_of_an_old_moment_and_its_command_finds_the_repository(self):
+        [node] = self.form(1)
+        repository = self.path("my backups")
+        self.tool("backup", "start", "--to", repository)
+        self.visit(node)
+        self.assertNotIn(repository, self.browser.await_text("up to date"))
+        [command] = self.each(f"{part('Backups')} code")
+        listed = Operator(self.settings, self.home).type_command(command)
+        self.assertEqual(listed.split()[0], self.tool("backup", "list", repository).split()[0])
+        cluster = api(node, "cluster")
+        for age, warnings in ((60, 0), (61, 1), (None, 1)):
+            answers = {"api/cluster": {**cluster, "backup_age_seconds": age}}
+            self.browser.open(f"http://{node.metrics_address}/", answers=answers)
+            self.browser.await_text("behind" if warnings else "up to date", within=part("Backups"))
+            self.assertEqual(len(self.each(f"{part('Backups')} .card.warning")), warnings)
+        self.tool("backup", "stop")
+        self.visit(node)
+        self.browser.await_text("No continuous backup", within=part("Backups"))
+        self.assert_no_problems()
 
     def test_charts_show_errors_evictions_and_lag_with_a_line_for_each_shard(self):
         first, second = self.form(4, 1, OPTIONS)[:2]
