@@ -53,7 +53,7 @@ void WarnOfExposedBus(const Invocation& cli) {
 
 absl::StatusOr<wire::ChangeConfigReply> EditRequest::Send(const Invocation& cli,
                                                           AdminClient& member) {
-  request.set_refuse_evictions(!cli.accepts_evictions);
+  SetConsent(cli.accepted, &request);
   if (!cli.dry_run) return member.Call<wire::ChangeConfigReply>(request);
   RETURN_IF_ERROR(rehearsed.Rehearse(member, request));
   return rehearsed.ReplyAs<wire::ChangeConfigReply>();
@@ -79,6 +79,7 @@ int ShowOutcome(const Invocation& cli, const EditRequest& change,
     return DryRun{.steps = change.rehearsed.steps, .notes = lines}.Show(cli);
   }
   if (change.carries_password && reply->bus_is_exposed()) WarnOfExposedBus(cli);
+  if (reply->lone()) cli.WarnOfLoneNode();
   if (cli.json) {
     std::vector<std::pair<std::string, JsonValue>> fields = {
         {"ok", true}, {"pending", list(reply->pending())}, {"problems", list(reply->problems())}};
@@ -93,7 +94,8 @@ int ShowOutcome(const Invocation& cli, const EditRequest& change,
     return kExitOk;
   }
   const std::vector<std::string> shortfalls = Shortfalls(*reply);
-  lines.insert(lines.begin(), change.done + (shortfalls.empty() ? " on all nodes." : "."));
+  lines.insert(lines.begin(),
+               change.done + (shortfalls.empty() && !reply->lone() ? " on all nodes." : "."));
   lines.insert(lines.end(), shortfalls.begin(), shortfalls.end());
   for (const std::string& line : lines) cli.environment.out(PrintableText(line) + "\n");
   for (const std::string& warning : reply->warnings())

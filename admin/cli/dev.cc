@@ -454,7 +454,7 @@ absl::StatusOr<DevCluster> DevDown(const DevOptions& options, const CliEnvironme
       running.empty()
           ? absl::StrCat("Nothing is running in ", directory.string(), ".\n")
           : absl::StrCat("Stopped ", running.size(), running.size() == 1 ? " node" : " nodes",
-                         options.wipe && kept.empty()
+                         !wiped.empty()
                              ? "; the data is gone.\n"
                              : absl::StrCat("; the data stays in ", directory.string(), ".\n")));
   return stopped;

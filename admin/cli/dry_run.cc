@@ -1,9 +1,11 @@
 #include "admin/cli/dry_run.h"
 
+#include <functional>
 #include <memory>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "admin/cli/render.h"
 #include "admin/rpc/methods.h"
 #include "slots/base/plain_text.h"
@@ -12,14 +14,14 @@
 namespace slotmesh::admin {
 namespace {
 
-Subcommand WithInvocationFlag(Subcommand command, Option option, bool Invocation::*flag) {
-  const auto given = std::make_shared<bool>(false);
-  option.value = given.get();
+// `apply` passes the parsed value of the option to the subcommand's action.
+Subcommand WithInvocationOption(Subcommand command, Option option,
+                                std::function<void(Invocation&)> apply) {
   std::vector<Option>& options = command.options;
   const bool verbatim = !options.empty() && options.back().verbatim;
   options.insert(options.end() - (verbatim ? 1 : 0), std::move(option));
-  command.action = [given, flag, action = std::move(command.action)](Invocation cli) {
-    cli.*flag = *given;
+  command.action = [apply = std::move(apply), action = std::move(command.action)](Invocation cli) {
+    apply(cli);
     return action(cli);
   };
   return command;
@@ -28,17 +30,25 @@ Subcommand WithInvocationFlag(Subcommand command, Option option, bool Invocation
 }  // namespace
 
 Subcommand WithDryRun(Subcommand command) {
-  return WithInvocationFlag(
-      std::move(command),
-      {.name = "--dry-run", .help = "Say what would happen, and change nothing"},
-      &Invocation::dry_run);
+  const auto given = std::make_shared<bool>(false);
+  return WithInvocationOption(std::move(command),
+                              {.name = "--dry-run",
+                               .value = given.get(),
+                               .help = "Say what would happen, and change nothing"},
+                              [given](Invocation& cli) { cli.dry_run = *given; });
 }
 
-Subcommand MayEvict(Subcommand command) {
-  return WithInvocationFlag(std::move(command),
-                            {.name = "--accept-data-loss",
-                             .help = "Also if nodes must evict keys to stay within a limit"},
-                            &Invocation::accepts_evictions);
+Subcommand MayLose(Losses possible, Subcommand command) {
+  const auto names = std::make_shared<std::vector<std::string>>();
+  return WithInvocationOption(
+      std::move(command),
+      {.name = "--accept-data-loss",
+       .value = names.get(),
+       .help = "Accept each loss, or only those named: " + absl::StrJoin(possible.Names(), ", "),
+       .value_name = "LOSS",
+       .choices = Losses::All().Names(),
+       .optional_value = true},
+      [names](Invocation& cli) { cli.accepted = Losses::Named(*names); });
 }
 
 absl::Status DryRun::Rehearse(AdminClient& member, const AdminClient::Message& request) {

@@ -5,19 +5,24 @@
 #define SLOTMESH_ADMIN_CLI_DRY_RUN_H_
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "admin/cli/invocation.h"
 #include "admin/cli/syntax/subcommand.h"
 #include "admin/rpc/client.h"
+#include "admin/rpc/consent.h"
 
 namespace slotmesh::admin {
 
 // Adds --dry-run. REQUIRES: the action changes nothing if Invocation::dry_run is set.
 Subcommand WithDryRun(Subcommand command);
-// Adds --accept-data-loss, which sets Invocation::accepts_evictions.
-Subcommand MayEvict(Subcommand command);
+// Adds --accept-data-loss, which sets Invocation::accepted. Its help names the `possible` losses.
+Subcommand MayLose(Losses possible, Subcommand command);
+inline Subcommand MayEvict(Subcommand command) {
+  return MayLose({Loss::kEvictions}, std::move(command));
+}
 
 // Collects and shows the steps that a subcommand would take.
 struct DryRun {

@@ -109,9 +109,10 @@ int LoadLibrary(const Invocation& cli, const LoadLibraryArguments& args) {
   if (cli.dry_run) return ShowDryRun(cli, *session->client, request);
   const auto reply = session->client->Call<wire::LoadLibraryReply>(request);
   if (!reply.ok()) return cli.Fail(reply.status());
-  cli.environment.out(cli.json
-                          ? FieldsJson({{"loaded", reply->name()}})
-                          : absl::StrCat("Library '", reply->name(), "' is the cluster's now.\n"));
+  if (reply->lone()) cli.WarnOfLoneNode();
+  cli.environment.out(cli.json ? FieldsJson({{"loaded", reply->name()}})
+                               : absl::StrCat("Library '", reply->name(), "' is the ",
+                                              reply->lone() ? "node" : "cluster", "'s now.\n"));
   return kExitOk;
 }
 
@@ -152,8 +153,9 @@ int DeleteLibrary(const Invocation& cli, const DeleteLibraryArguments& args) {
   wire::DeleteLibraryRequest request;
   request.set_name(args.name);
   if (cli.dry_run) return ShowDryRun(cli, *session->client, request);
-  const absl::Status deleted = session->client->Call<wire::DeleteLibraryReply>(request).status();
-  if (!deleted.ok()) return cli.Fail(deleted);
+  const auto reply = session->client->Call<wire::DeleteLibraryReply>(request);
+  if (!reply.ok()) return cli.Fail(reply.status());
+  if (reply->lone()) cli.WarnOfLoneNode();
   cli.environment.out(cli.json ? FieldsJson({{"deleted", args.name}})
                                : absl::StrCat("Library '", args.name, "' is gone.\n"));
   return kExitOk;

@@ -115,6 +115,12 @@ int Invocation::Fail(const absl::Status& status) const {
   return code;
 }
 
+void Invocation::WarnOfLoneNode() const {
+  environment.err(
+      "slotmesh: warning: the asked node belongs to no cluster, so only it has changed. To change "
+      "a cluster, name a member with --node.\n");
+}
+
 absl::Status Invocation::CheckCanAsk(const std::string& what) const {
   if (!json && environment.in_terminal) return absl::OkStatus();
   return absl::InvalidArgumentError("there is no terminal to ask on: add --yes " + what);

@@ -13,6 +13,7 @@
 #include "admin/session/connect.h"
 #include "admin/session/environment.h"
 #include "admin/session/session.h"
+#include "admin/view/loss.h"
 
 namespace slotmesh::admin {
 
@@ -30,7 +31,7 @@ struct Invocation {
   bool json = false;  // --output json
   // Only the subcommands that admin/cli/dry_run.h has given these two options set them.
   bool dry_run = false;
-  bool accepts_evictions = false;  // --accept-data-loss
+  Losses accepted = {};  // --accept-data-loss
 
   // The columns that output must fit on a terminal. 0 elsewhere, because scripts read whole lines.
   size_t terminal_width() const { return environment.out_terminal ? environment.width : 0; }
@@ -52,6 +53,8 @@ struct Invocation {
   CliEnvironment ForText() const;
   // Prints the error and advice on what to do next. Returns the error's exit code.
   int Fail(const absl::Status& status) const;
+  // Call if the asked node reports that it is alone, in place of claiming a change of the cluster.
+  void WarnOfLoneNode() const;
   // INVALID_ARGUMENT if Confirm() could not ask. `what` continues the sentence "add --yes ...".
   absl::Status CheckCanAsk(const std::string& what) const;
   // Asks the user. True if the answer is yes.

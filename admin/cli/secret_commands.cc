@@ -48,8 +48,13 @@ int RotateClusterSecret(const Invocation& cli, const RotateArguments& args) {
   }
   if (!reply.ok()) return cli.Fail(ExplainOlderMember(reply.status()));
   if (reply->bus_is_exposed()) WarnOfExposedBus(cli);
+  if (reply->lone()) cli.WarnOfLoneNode();
   if (cli.json) {
     cli.environment.out(FieldsJson({{"ok", true}, {"old_secret_accepted", args.keep_old}}));
+    return kExitOk;
+  }
+  if (reply->lone()) {
+    cli.environment.out("The node uses the new secret.\n");
     return kExitOk;
   }
   cli.environment.out(args.keep_old

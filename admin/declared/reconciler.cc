@@ -67,35 +67,30 @@ absl::Duration Reconciler::Lay(const Declaration& declared, const ClusterView& v
   if (waits || step.kind == LayoutStep::Kind::kNone) return kInterval;
   // All nodes have joined, so the bus can close before the cluster has slots.
   const absl::Status closed = may_form ? control_.CloseBus(kSettleTimeout) : absl::OkStatus();
-  return Finish(step.text,
-                closed.ok() || absl::IsUnimplemented(closed) ? Perform(step, view) : closed);
+  return Finish(step.text, closed.ok() || absl::IsUnimplemented(closed) ? Perform(step) : closed);
 }
 
-absl::Status Reconciler::Perform(const LayoutStep& step, const ClusterView& view) {
+absl::Status Reconciler::Perform(const LayoutStep& step) {
   const auto cause = control_.Explain(CauseScope::kLayout, kDeclaredCause, {});
-  Operations operations(control_, {.now = env_.now,
-                                   .sleep = env_.sleep,
-                                   .cancelled = env_.stopping,
-                                   .report = [](const ProgressReport&) {}});
+  const OperationEnvironment environment{.now = env_.now,
+                                         .sleep = env_.sleep,
+                                         .cancelled = env_.stopping,
+                                         .report = [](const ProgressReport&) {}};
+  Operations operations(control_, environment);
   switch (step.kind) {
     case LayoutStep::Kind::kNone:
     case LayoutStep::Kind::kWait:
       break;
     case LayoutStep::Kind::kReplicate:
-      for (const auto& [node, shard] : step.replicas) {
-        RETURN_IF_ERROR(GuardLastCopy(control_, view, node));
-        if (auto done = control_.AssignReplicas({{node, shard}}, kStepTimeout); !done.ok())
-          return done;
-      }
+      for (const auto& [node, shard] : step.replicas)
+        RETURN_IF_ERROR(GuardedAssign(control_, environment, node, shard));
       break;
     case LayoutStep::Kind::kDetach:
-      RETURN_IF_ERROR(GuardLastCopy(control_, view, step.node.id));
-      return control_.DetachMember(step.node);
+      return GuardedDetach(control_, environment, step.node);
     case LayoutStep::Kind::kPromote:
       return control_.PromoteMember(step.node, kDeclaredCause);
     case LayoutStep::Kind::kRemove:
-      RETURN_IF_ERROR(GuardLastCopy(control_, view, step.node.id));
-      return control_.Forget(step.node.id, kStepTimeout);
+      return GuardedForget(control_, environment, step.node.id);
     case LayoutStep::Kind::kRunPlan:
       return operations.RunPlan(step.plan, /*dry_run=*/false);
     case LayoutStep::Kind::kRebalance:

@@ -48,7 +48,7 @@ class Reconciler {
  private:
   absl::Duration Form(const Declaration& declared);
   absl::Duration Lay(const Declaration& declared, const ClusterView& view, bool may_form);
-  absl::Status Perform(const LayoutStep& step, const ClusterView& view);
+  absl::Status Perform(const LayoutStep& step);
   absl::Duration Finish(const std::string& text, const absl::Status& status);
   void Announce(const std::string& text);
 

@@ -229,8 +229,7 @@ void AdviseRollingRestart(const ClusterView& view, Finding* finding) {
   bool gaps = false;
   for (const slots::ShardInfo& shard : view.map->data().shards) {
     gaps = gaps || (!shard.slots.empty() && shard.replicas.empty());
-    for (const NodeId& id : shard.replicas)
-      ready = ready && view.StateOf(id).replication_offset > 0;
+    for (const NodeId& id : shard.replicas) ready = ready && view.CopyOf(id) == CopyState::kCurrent;
   }
   finding->advice = "Install one version on every machine. ";
   if (!ready) {

@@ -1,9 +1,12 @@
 // Findings about shards: primaries that do not serve, members that are down, missing copies.
 #include <algorithm>
 #include <optional>
+#include <utility>
 
+#include "absl/strings/str_join.h"
 #include "admin/diagnosis/check_parts.h"
 #include "admin/diagnosis/shard_health.h"
+#include "admin/view/loss.h"
 #include "admin/view/ownership_text.h"
 #include "slots/base/plain_text.h"
 #include "slots/base/strings.h"
@@ -28,34 +31,48 @@ std::string_view OldLedgerWarning(const ClusterView& view) {
 }
 
 // True if the replica takes over without an operator (SAFETY 13 and 17).
-bool IsPromotedUnasked(const ClusterView& view, const ShardInfo& shard, const NodeId& replica) {
-  return IsOnline(view, replica) && view.StateOf(replica).replication_offset > 0 &&
+bool IsPromotedUnasked(const ClusterView& view, const NodeId& replica) {
+  return view.CopyOf(replica) == CopyState::kCurrent &&
          !view.map->FindNode(replica)->labels.no_failover &&
-         !view.LacksSyncedWrites(shard, replica) && view.StateOf(replica).lacked_modules.empty();
+         view.StateOf(replica).lacked_modules.empty();
 }
 
 // The live replica with the newest data, or nothing if no live replica has finished loading any.
-// Restarted replicas have no offset. The last in-sync set then says more than their numbers of
-// keys.
+// Restarted replicas have no offset, and may be newer than one that has. The last in-sync set then
+// says most, and after it the number of keys.
 std::optional<NodeId> BestCopy(const ClusterView& view, const ShardInfo& shard) {
+  const auto is_usable = [&](const NodeId& id) {
+    return view.CopyOf(id) != CopyState::kNone && !Shows(view, id, Symptom::kLoading);
+  };
+  const bool all_have_offsets = std::ranges::all_of(shard.replicas, [&](const NodeId& id) {
+    return !is_usable(id) || view.StateOf(id).replication_offset > 0;
+  });
   const auto rank = [&](const NodeId& id) {
-    return std::tuple(IsPromotedUnasked(view, shard, id), view.StateOf(id).lacked_modules.empty(),
+    const uint64_t offset = view.StateOf(id).replication_offset;
+    return std::tuple(IsPromotedUnasked(view, id), view.StateOf(id).lacked_modules.empty(),
                       std::ranges::binary_search(shard.in_sync, id),
-                      view.StateOf(id).replication_offset, KeysOf(view, id));
+                      all_have_offsets ? offset : KeysOf(view, id), offset, KeysOf(view, id));
   };
   std::optional<NodeId> best;
   for (const NodeId& id : shard.replicas) {
-    const bool usable = HasReachableCopy(view, id) && !Shows(view, id, Symptom::kLoading);
-    if (usable && (!best || rank(id) > rank(*best))) best = id;
+    if (is_usable(id) && (!best || rank(id) > rank(*best))) best = id;
   }
   return best;
+}
+
+std::vector<NodeId> DownMembers(const ClusterView& view, const ShardInfo& shard) {
+  std::vector<NodeId> down;
+  if (HasFailed(view, shard.primary)) down.push_back(shard.primary);
+  std::ranges::copy_if(shard.replicas, std::back_inserter(down),
+                       [&](const NodeId& id) { return !IsOnline(view, id); });
+  return down;
 }
 
 void AdviseFailover(const ClusterView& view, const ShardInfo& shard, const NodeId& replica,
                     Finding* finding) {
   const std::string name = Address(view, replica);
   finding->state = State::kFailoverPending;
-  if (IsPromotedUnasked(view, shard, replica)) {
+  if (IsPromotedUnasked(view, replica)) {
     finding->advice = StrCat("Its replica ", name, " takes over within seconds.");
   } else if (!view.StateOf(replica).lacked_modules.empty()) {
     finding->advice = StrCat(
@@ -64,22 +81,27 @@ void AdviseFailover(const ClusterView& view, const ShardInfo& shard, const NodeI
         ". A restart may lose its copy. Load the module with MODULE LOAD, or run slotmesh modules "
         "release. To see the modules");
     finding->command = Slotmesh(view, "modules");
-  } else if (view.StateOf(replica).replication_offset == 0 ||
-             view.LacksSyncedWrites(shard, replica)) {
+  } else if (view.CopyOf(replica) == CopyState::kOutdated) {
     std::vector<NodeId> others = shard.replicas;
-    std::erase_if(others,
-                  [&](const NodeId& id) { return id == replica || !HasReachableCopy(view, id); });
-    const std::string primary = Address(view, shard.primary);
-    finding->safe_step =
-        HasFailed(view, shard.primary)
-            ? StrCat("Start ", primary, " again.", OldLedgerWarning(view))
-            : StrCat("Stop ", primary, ", restore its data files and start it again.");
+    std::erase_if(others, [&](const NodeId& id) {
+      return id == replica || view.CopyOf(id) == CopyState::kNone;
+    });
+    // Each absent member may have a newer copy.
+    const std::vector<NodeId> down = DownMembers(view, shard);
+    std::vector<std::string> steps;
+    if (!down.empty())
+      steps.push_back(StrCat("Start ", Addresses(view, down), " again.", OldLedgerWarning(view)));
+    if (!HasFailed(view, shard.primary))
+      steps.push_back(StrCat("Stop ", Address(view, shard.primary),
+                             ", restore its data files and start it again."));
+    finding->safe_step = absl::StrJoin(steps, " ");
     finding->advice = StrCat(
         "Its replica ", name, " may lack acknowledged writes, and is not promoted automatically. ",
         others.empty() ? ""
                        : StrCat("Its data would replace that of ", Addresses(view, others), ". "),
         "If no newer copy can return, serve from this one");
-    finding->command = Slotmesh(view, "failover", replica, "--force --accept-data-loss");
+    finding->command =
+        Slotmesh(view, "failover", replica, "--force " + ConsentTo(Loss::kRecentWrites));
   } else {
     finding->advice = StrCat("Its replica ", name, " has cluster-replica-no-failover. Promote it");
     finding->command = Slotmesh(view, "failover", replica, "--force");
@@ -87,10 +109,7 @@ void AdviseFailover(const ClusterView& view, const ShardInfo& shard, const NodeI
 }
 
 void AdviseOnDeadShard(const ClusterView& view, const ShardInfo& shard, Finding* finding) {
-  std::vector<NodeId> down = {shard.primary};
-  for (const NodeId& id : shard.replicas) {
-    if (!IsOnline(view, id)) down.push_back(id);
-  }
+  const std::vector<NodeId> down = DownMembers(view, shard);
   const bool counted = view.StateOf(shard.primary).report.has_value();
   finding->state = State::kShardDown;
   finding->cause += ", and no live replica has a copy of its data";
@@ -100,7 +119,7 @@ void AdviseOnDeadShard(const ClusterView& view, const ShardInfo& shard, Finding*
                                             " that it last reported")
                                    : "its keys",
                            " and serve the slots empty");
-  finding->command = Slotmesh(view, "remove-node", shard.primary, "--accept-data-loss");
+  finding->command = Slotmesh(view, "remove-node", shard.primary, ConsentTo(Loss::kDeadShard));
 }
 
 // A restarted primary serves only when no replica can hold a newer copy (SAFETY 14).
@@ -124,6 +143,23 @@ void AdviseOnRestartedPrimary(const ClusterView& view, const ShardInfo& shard, F
   } else {
     finding->advice = "It resumes from its files within seconds.";
   }
+}
+
+// Puts a retained copy before the advice to give up data. If that copy is of another shard, its
+// replica goes on retaining it. REQUIRES: the finding is destructive.
+void AdviseReturnOfCopy(const ClusterView& view, const ShardInfo& shard, Finding* finding) {
+  if (view.has_seen_removal) {
+    finding->safe_step +=
+        " A replica that was removed during the failure retains its copy, and slotmesh check on it "
+        "says so.";
+  }
+  const slots::NodeInfo* const keeper = FindRetainedCopy(view, shard);
+  if (keeper == nullptr) return;
+  finding->advice =
+      StrCat(std::exchange(finding->safe_step, ""), " Otherwise, ", AddressOf(*keeper),
+             " retains the copy of a former shard, which its log names. If that is ",
+             shard.id.ToHex(), ", bring it back");
+  finding->command = Call(view, keeper->id, StrCat("CLUSTER REPLICATE ", shard.primary.ToHex()));
 }
 
 // A failover would make this primary discard its keys, which may be the newest copy.
@@ -180,7 +216,7 @@ std::optional<Finding> CheckPrimary(const ClusterView& view, const ShardInfo& sh
                    [&](const NodeId& id) { return Shows(view, id, Symptom::kLoading); });
   // A replica that still loads may have a newer copy than the one that an operator would promote.
   const bool may_force = !has_files && loading == shard.replicas.end();
-  if (replica.has_value() && (may_force || IsPromotedUnasked(view, shard, *replica))) {
+  if (replica.has_value() && (may_force || IsPromotedUnasked(view, *replica))) {
     AdviseFailover(view, shard, *replica, &finding);
   } else if (loading != shard.replicas.end()) {
     finding.state = State::kLoading;
@@ -191,6 +227,7 @@ std::optional<Finding> CheckPrimary(const ClusterView& view, const ShardInfo& sh
   } else {
     AdviseOnRestartedPrimary(view, shard, &finding);
   }
+  if (finding.destructive() && !has_files) AdviseReturnOfCopy(view, shard, &finding);
   return finding;
 }
 
@@ -231,7 +268,27 @@ void CheckLiveness(const ClusterView& view, const NodeState& member, Findings* o
 void CheckLink(const ClusterView& view, const ShardInfo& shard, const NodeId& replica,
                Findings* out) {
   const LinkState link = view.LinkOf(replica);
-  if (link == LinkState::kSyncing) {
+  if (Shows(view, replica, Symptom::kCopyRetained)) {
+    out->push_back(
+        {.severity = Severity::kWarning,
+         .state = State::kCopyRetained,
+         .node = replica,
+         .cause = StrCat(Address(view, replica),
+                         " retains the copy of its former shard, because no member of that shard "
+                         "has confirmed another"),
+         .consequence =
+             StrCat("It takes no copy from ", Address(view, shard.primary), " meanwhile."),
+         .safe_step = "Repair the former shard.",
+         .advice = "If that serves with all its keys, discard this copy",
+         .command =
+             Slotmesh(view, StrCat("add-node ", ShellWord(Address(view, replica)), " --replica-of"),
+                      shard.primary, ConsentTo(Loss::kLastCopy))});
+  } else if (link == LinkState::kUp && view.CopyOf(replica) == CopyState::kOutdated) {
+    out->push_back({.state = State::kReplicaSyncing,
+                    .node = replica,
+                    .cause = StrCat(Address(view, replica), " is outside the in-sync set of ",
+                                    Address(view, shard.primary), ", so it cannot take over yet")});
+  } else if (link == LinkState::kSyncing) {
     out->push_back({.state = State::kReplicaSyncing,
                     .node = replica,
                     .cause = StrCat(Address(view, replica), " is connecting to ",
@@ -323,7 +380,9 @@ Finding WithoutCopy(const ClusterView& view, const ShardInfo& shard, std::vector
                        Slotmesh(view, "add-node NEW --replica-of", shard.primary))};
   if (spares->empty()) return finding;
   finding.advice = StrCat("Make the spare member ", Address(view, spares->back()), " its replica");
-  finding.command = Call(view, spares->back(), StrCat("CLUSTER REPLICATE ", shard.primary.ToHex()));
+  finding.command =
+      Slotmesh(view, StrCat("add-node ", ShellWord(Address(view, spares->back())), " --replica-of"),
+               shard.primary);
   spares->pop_back();
   return finding;
 }

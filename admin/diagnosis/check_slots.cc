@@ -28,7 +28,22 @@ void CheckCoverage(const ClusterView& view, Findings* out) {
                   .consequence = Unserved(view, missing),
                   .advice = "Give them to the live primaries",
                   .command = Slotmesh(view, "rebalance")};
-  if (view.map->assigned_slots() == 0) {
+  if (view.map->assigned_slots() == 0 && Shows(view, view.myself, Symptom::kCopyRetained)) {
+    finding.state = State::kCopyRetained;
+    finding.node = view.myself;
+    finding.cause = StrCat("this node was removed from its cluster, and retains its copy of ",
+                           Counted(KeysOf(view, view.myself), "key"),
+                           ", because no member of its shard has confirmed another");
+    finding.consequence = "It may be the last copy, and nobody serves it.";
+    finding.advice = StrCat(
+        "If the shard serves with all its keys, FLUSHALL removes this copy. Otherwise give up the "
+        "shard in its cluster, let this node serve the copy, and then run slotmesh import ",
+        ShellWord(Address(view, view.myself)),
+        " --once --replace in the cluster. Whole databases need a second import, between single "
+        "ports. To serve the copy");
+    finding.command =
+        Call(view, view.myself, StrCat("CLUSTER ADDSLOTSRANGE 0 ", slots::kSlotCount - 1));
+  } else if (view.map->assigned_slots() == 0) {
     finding.state = State::kNotFormed;
     finding.advice =
         StrCat("To form a new cluster, run slotmesh create HOST:PORT... To join an existing one, ",

@@ -87,10 +87,9 @@ TEST(Check, ADeadMemberIsNamedByIdIfAnotherHasItsAddress) {
 TEST(Check, GivingUpADeadShardNamesTheNumberOfKeys) {
   TestView test(/*replicas=*/false);
   test.node(2).health = NodeHealth::kFailed;
-  EXPECT_THAT(
-      Brief(test),
-      ElementsAre(Asked("error shard-down: slotmesh remove-node 127.0.0.1:7001 --accept-data-loss"),
-                  "warning few-voters"));
+  EXPECT_THAT(Brief(test), ElementsAre(Asked("error shard-down: slotmesh remove-node "
+                                             "127.0.0.1:7001 --accept-data-loss=dead-shard"),
+                                       "warning few-voters"));
   EXPECT_THAT(First(test).advice, HasSubstr("give up the 100 keys that it last reported"));
   test.report(2).keys = 1;
   EXPECT_THAT(First(test).advice, HasSubstr("give up the 1 key that it last reported"));
@@ -103,7 +102,8 @@ TEST(Check, DataIsNeverGivenUpWhileALiveReplicaHasACopy) {
   test.map.nodes[4].labels.no_failover = true;
   EXPECT_EQ(First(test).command, Asked("slotmesh failover 127.0.0.1:7004 --force"));
   test.view.synced_shards = {TestShard(2)};
-  const std::string lossy = Asked("slotmesh failover 127.0.0.1:7004 --force --accept-data-loss");
+  const std::string lossy =
+      Asked("slotmesh failover 127.0.0.1:7004 --force --accept-data-loss=recent-writes");
   EXPECT_EQ(First(test).command, lossy);
   test.view.synced_shards.clear();
   test.node(5).replication_offset = 0;
@@ -122,7 +122,7 @@ TEST(Check, OfRestartedReplicasTheOneThatWasInSyncIsAdvisedEvenWithFewerKeys) {
   test.node(5).replication_offset = test.node(7).replication_offset = 0;
   test.report(7).keys = 10;
   EXPECT_EQ(First(test).command,
-            Asked("slotmesh failover 127.0.0.1:7006 --force --accept-data-loss"));
+            Asked("slotmesh failover 127.0.0.1:7006 --force --accept-data-loss=recent-writes"));
   EXPECT_THAT(First(test).advice, HasSubstr("would replace that of 127.0.0.1:7004"));
 }
 
@@ -217,9 +217,8 @@ TEST(Check, EachSpareMemberIsOfferedOnce) {
   TestView test(/*replicas=*/false);
   test.AddReplica(4, /*of=*/1);
   test.AddReplica(5, /*of=*/1);
-  EXPECT_THAT(Brief(test), ElementsAre("warning shard-without-copy: slotmesh call 127.0.0.1:7003 "
-                                       "CLUSTER REPLICATE " +
-                                           TestNode(2).ToHex(),
+  EXPECT_THAT(Brief(test), ElementsAre(Asked("warning shard-without-copy: slotmesh add-node "
+                                             "127.0.0.1:7003 --replica-of 127.0.0.1:7001"),
                                        "warning shard-without-copy"));
 }
 

@@ -26,6 +26,7 @@ constexpr ConditionName kConditionNames[] = {
     {ClusterCondition::kMajorityAway, "majority-away"},
     {ClusterCondition::kNoLease, "no-lease"},
     {ClusterCondition::kNoLeader, "no-leader"},
+    {ClusterCondition::kCopyRetained, "copy-retained"},
     {ClusterCondition::kNotFormed, "not-formed"},
     {ClusterCondition::kLoading, "loading"},
     {ClusterCondition::kFailoverPending, "failover-pending"},

@@ -25,6 +25,7 @@ enum class ClusterCondition {
   kMajorityAway,
   kNoLease,
   kNoLeader,
+  kCopyRetained,
   kNotFormed,
   kLoading,
   kFailoverPending,

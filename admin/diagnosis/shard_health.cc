@@ -40,18 +40,20 @@ DownShards FindDownShards(const ClusterView& view) {
   return down;
 }
 
-bool HasReachableCopy(const ClusterView& view, const slots::NodeId& node) {
-  const NodeState& state = view.StateOf(node);
-  if (state.health != NodeHealth::kOnline) return false;
-  return state.replication_offset > 0 || (state.report.has_value() && state.report->keys > 0);
+const slots::NodeInfo* FindRetainedCopy(const ClusterView& view, const slots::ShardInfo& shard) {
+  for (const slots::NodeInfo& member : view.map->data().nodes) {
+    const slots::ShardInfo* const own = view.map->ShardOf(member.id);
+    const bool follows_another = own != nullptr && own != &shard && own->primary != member.id;
+    if (follows_another && Shows(view, member.id, Symptom::kCopyRetained)) return &member;
+  }
+  return nullptr;
 }
 
 bool HasShardData(const ClusterView& view, const slots::NodeId& member) {
   const slots::ShardInfo* const shard = view.map->ShardOf(member);
   if (shard == nullptr) return false;
   if (shard->primary == member) return HealthOfPrimary(view, *shard) == PrimaryHealth::kServing;
-  const NodeState& state = view.StateOf(member);
-  return state.health == NodeHealth::kOnline && state.in_sync && state.replication_offset > 0 &&
+  return view.CopyOf(member) == CopyState::kCurrent && view.StateOf(member).in_sync &&
          view.LinkOf(member) == LinkState::kUp;
 }
 
@@ -62,6 +64,8 @@ std::string ObstacleToCopy(const ClusterView& view, const slots::NodeId& replica
     return "the other members do not hear it. Check that it runs, and that the network passes "
            "large packets to and from its bus port";
   }
+  if (Shows(view, replica, Symptom::kCopyRetained))
+    return "it retains the copy of its former shard. slotmesh check shows what to do";
   if (HealthOfPrimary(view, *shard) != PrimaryHealth::kServing) {
     return StrCat("its primary ", WhyNotServing(view, *shard));
   }

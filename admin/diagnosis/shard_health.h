@@ -24,8 +24,9 @@ absl::Status CheckServing(const ClusterView& view, const slots::ShardInfo& shard
 // All shards whose primary is not serving.
 DownShards FindDownShards(const ClusterView& view);
 
-// True if the node is online and reports data of its shard.
-bool HasReachableCopy(const ClusterView& view, const slots::NodeId& node);
+// A replica of another shard that retains the copy of a former one, or null. Its report does not
+// say of which, so that may be `shard`.
+const slots::NodeInfo* FindRetainedCopy(const ClusterView& view, const slots::ShardInfo& shard);
 // True if the member is its shard's serving primary, or a connected replica in the in-sync set.
 bool HasShardData(const ClusterView& view, const slots::NodeId& member);
 // Why a new replica receives no data. Empty if nothing is known to be wrong.

@@ -246,7 +246,7 @@ absl::Status ImportRun::CheckFirstCopyFits() {
   if (result_.evicted <= progress_.keys * kUnforeseenEvictionsPercent / 100)
     return absl::OkStatus();
   return absl::ResourceExhaustedError(DescribeEvictions(result_.evicted) +
-                                      ". To allow evictions, add --accept-data-loss");
+                                      ". To allow evictions, add " + ConsentTo(Loss::kEvictions));
 }
 
 absl::Status ImportRun::Retry(absl::FunctionRef<absl::Status()> step) {

@@ -19,6 +19,7 @@
 #include "admin/import/index_copy.h"
 #include "admin/import/source.h"
 #include "admin/resp/layout.h"
+#include "admin/view/loss.h"
 #include "admin/writer/writer.h"
 
 namespace slotmesh::admin {
@@ -35,9 +36,9 @@ struct ImportOptions {
   bool exports = false;
   bool once = false;  // Ends by itself when all keys are copied.
   // Without one of these two, the destination must be empty.
-  bool replace = false;           // The destination keeps the keys that the source never had.
-  bool mirror = false;            // The destination loses them, which needs `accept_data_loss`.
-  bool accept_data_loss = false;  // Also allows evictions.
+  bool replace = false;  // The destination keeps the keys that the source never had.
+  bool mirror = false;   // The destination loses them, which needs consent.
+  Losses accepted = {};
   bool verify = false;
   bool without_indexes = false;
   uint64_t bytes_per_second = 0;  // Of reading the source. 0 means no limit.

@@ -22,7 +22,7 @@ void PlanEvictions(const ImportOptions& options, const CopySide& source,
   MeasureSource(options, source, plan->databases, &room);
   plan->eviction_forecast = room.Forecast();
   // Behind a single port, a neighbour may cause the evictions.
-  plan->stops_at_evictions = !options.accept_data_loss && !room.EvictsAnyway() &&
+  plan->stops_at_evictions = !options.accepted.Has(Loss::kEvictions) && !room.EvictsAnyway() &&
                              destination.kind() != CopySide::Kind::kWholeDatabases;
 }
 
@@ -59,12 +59,12 @@ absl::Status PlanMirror(const ImportOptions& options, const CopySide& source,
       losses.push_back(absl::StrCat("the function library '", name, "'"));
     }
   }
-  if (losses.empty() || options.accept_data_loss) return absl::OkStatus();
+  if (losses.empty() || options.accepted.Has(Loss::kDestinationKeys)) return absl::OkStatus();
   return absl::FailedPreconditionError(
       absl::StrCat("--mirror would delete from ", ToText(destination.seed()), " what the source ",
                    ToText(source.seed()), " lacks: ", absl::StrJoin(losses, ", "),
                    plan->eviction_forecast.empty() ? "" : ". Also, ", plan->eviction_forecast,
-                   ". Check the direction, and add --accept-data-loss"));
+                   ". Check the direction, and add ", ConsentTo(Loss::kDestinationKeys)));
 }
 
 }  // namespace
@@ -102,7 +102,8 @@ absl::StatusOr<ImportPlan> PlanImport(const ImportOptions& options, const CopySi
   if (!allowed.ok()) return allowed;
   PlanEvictions(options, source, destination, &plan);
   if (options.mirror) RETURN_IF_ERROR(PlanMirror(options, source, destination, &plan));
-  if (!options.accept_data_loss) RETURN_IF_ERROR(RefuseEvictions(plan.eviction_forecast));
+  if (!options.accepted.Has(Loss::kEvictions))
+    RETURN_IF_ERROR(RefuseEvictions(plan.eviction_forecast));
   return plan;
 }
 

@@ -75,6 +75,11 @@ absl::StatusOr<ClusterLoad> Operations::MeasureLoad(const ClusterView& view) {
     ShardLoad& measured = load.emplace_back(ShardLoad{.shard = shard.id});
     if (shard.slots.empty()) continue;
     const absl::StatusOr<DataSizes> sizes = control_.SizesOf(shard.primary);
+    if (absl::IsUnavailable(sizes.status()) || absl::IsDeadlineExceeded(sizes.status())) {
+      return absl::FailedPreconditionError(StrCat(
+          PrimaryAddress(*view.map, shard.id),
+          " does not answer, so the size of its data is unknown; slotmesh check shows what to do"));
+    }
     if (!sizes.ok()) {
       return absl::Status(sizes.status().code(),
                           StrCat("cannot ask ", PrimaryAddress(*view.map, shard.id),

@@ -45,13 +45,13 @@ NodeMemory WithEdits(NodeMemory memory, const std::vector<node::SharedEdit>& edi
 }  // namespace
 
 absl::Status EvictionGuard::Judge(absl::FunctionRef<Overflows()> forecast) {
-  if (environment_.on_evictions == OnEvictions::kIgnore) return absl::OkStatus();
+  if (!environment_.forecasts_evictions) return absl::OkStatus();
   ASSIGN_OR_RETURN(view_, control_.View());
   ASSIGN_OR_RETURN(own_sizes_, control_.SizesOf(slots::NodeId()));
   ask_until_ = environment_.now() + kAskingTime;
   const Overflows overflows = forecast();
   const std::string evicted = DescribeEvictedKeys(overflows);
-  if (environment_.on_evictions == OnEvictions::kRefuse) RETURN_IF_ERROR(RefuseEvictions(evicted));
+  if (!environment_.accepted.Has(Loss::kEvictions)) RETURN_IF_ERROR(RefuseEvictions(evicted));
   for (const std::string& harm : {evicted, DescribeRefusedWrites(overflows)}) {
     if (!harm.empty()) environment_.Report("risk", "warning: " + harm);
   }
@@ -180,6 +180,17 @@ EvictionGuard::Overflows EvictionGuard::ForecastMoves(Plan plan) {
 
 absl::Status EvictionGuard::CheckPlan(const Plan& plan) {
   return Judge([&] { return ForecastMoves(plan); });
+}
+
+uint64_t EvictionGuard::CountEvictions(const Plan& plan) {
+  const absl::StatusOr<ClusterView> view = control_.View();
+  if (!environment_.forecasts_evictions || !view.ok()) return 0;
+  uint64_t evicted = 0;
+  for (const slots::ShardInfo& shard : view->map->data().shards) {
+    if (std::ranges::count(plan, shard.id, &Move::to) > 0)
+      evicted += control_.SizesOf(shard.primary).value_or(DataSizes()).evicted_keys;
+  }
+  return evicted;
 }
 
 absl::Status EvictionGuard::CheckEdits(const std::vector<node::SharedEdit>& edits) {

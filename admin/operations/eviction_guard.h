@@ -1,7 +1,7 @@
 // Keeps an operator's change from evicting keys unasked (admin/planning/eviction_forecast.h).
 //
-// Each check measures the primaries concerned. It then follows OperationEnvironment::on_evictions:
-// it reports a warning, or returns FAILED_PRECONDITION. A member that does not answer, or runs an
+// Each check measures the primaries concerned. With consent to Loss::kEvictions it reports a
+// warning, and otherwise it returns FAILED_PRECONDITION. A member that does not answer, or runs an
 // older release, is judged by its last gossip report. Calls block. Use one guard for one check.
 #ifndef SLOTMESH_ADMIN_OPERATIONS_EVICTION_GUARD_H_
 #define SLOTMESH_ADMIN_OPERATIONS_EVICTION_GUARD_H_
@@ -35,6 +35,8 @@ class EvictionGuard {
   absl::Status CheckDatabaseLimit(const slots::WholeDatabase& database);
   // The replica is about to become the primary.
   absl::Status CheckPromotion(const slots::NodeId& replica);
+  // The keys that the targets of the plan have evicted since their start. Asks each of them.
+  uint64_t CountEvictions(const Plan& plan);
 
  private:
   using Overflows = std::vector<Overflow>;

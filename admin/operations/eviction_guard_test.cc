@@ -49,7 +49,7 @@ class EvictionGuardTest : public testing::Test {
       .sleep = [this](absl::Duration time) { now_ += time; },
       .cancelled = [] { return false; },
       .report = [this](const ProgressReport& report) { reported_ += report.text; },
-      .on_evictions = OnEvictions::kRefuse};
+      .forecasts_evictions = true};
 };
 
 TEST_F(EvictionGuardTest, AMoveIsJudgedByTheBytesOfItsOwnSlots) {
@@ -67,7 +67,7 @@ TEST_F(EvictionGuardTest, SlotsThatCannotBeMeasuredCountAsEquallyLarge) {
 }
 
 TEST_F(EvictionGuardTest, AnAcceptedLossIsStillReported) {
-  environment_.on_evictions = OnEvictions::kWarn;
+  environment_.accepted = {Loss::kEvictions};
   EXPECT_EQ(RefusalOfMove(0, 0), "");
   EXPECT_THAT(reported_, testing::HasSubstr("warning: this change evicts about 10000 keys"));
 }

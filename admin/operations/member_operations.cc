@@ -12,6 +12,8 @@
 #include "admin/operations/operations.h"
 #include "admin/operations/role_runner.h"
 #include "admin/operations/stranded_guard.h"
+#include "admin/view/byte_text.h"
+#include "admin/view/stand_in.h"
 #include "admin/view/voters.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
@@ -54,13 +56,12 @@ const ShardInfo* NeediestShard(const ClusterView& view, const NodeInfo& replica)
   return neediest;
 }
 
-// A replica other than `without` that has a reachable copy. Null if there is none.
-const NodeInfo* FindCopy(const ClusterView& view, const ShardInfo& shard,
-                         const NodeId& without = {}) {
-  for (const NodeId& id : shard.replicas) {
-    if (id != without && HasReachableCopy(view, id)) return view.map->FindNode(id);
-  }
-  return nullptr;
+// The replica with the best copy. Null if none has one.
+const NodeInfo* FindCopy(const ClusterView& view, const ShardInfo& shard) {
+  const auto best = std::ranges::max_element(shard.replicas, {},
+                                             [&](const NodeId& id) { return view.CopyOf(id); });
+  if (best == shard.replicas.end() || view.CopyOf(*best) == CopyState::kNone) return nullptr;
+  return view.map->FindNode(*best);
 }
 
 // The error for a shard whose slots cannot move, because its primary does not serve.
@@ -75,7 +76,14 @@ absl::Status CannotDrain(const ClusterView& view, const ShardInfo& shard) {
     return absl::FailedPreconditionError(StrCat(
         why, ". Its replica ", AddressOf(*replica),
         " has a copy and must take over first. If it does not by itself, run: slotmesh failover ",
-        AddressOf(*replica), " --force"));
+        AddressOf(*replica), " --force",
+        view.CopyOf(replica->id) == CopyState::kCurrent ? ""
+                                                        : " " + ConsentTo(Loss::kRecentWrites)));
+  }
+  if (const NodeInfo* const keeper = FindRetainedCopy(view, shard)) {
+    return absl::FailedPreconditionError(
+        StrCat(why, ", and ", AddressOf(*keeper),
+               " may retain a copy of its shard; slotmesh check shows how to bring that back"));
   }
   if (HealthOfPrimary(view, shard) == PrimaryHealth::kRestarted) {
     return absl::FailedPreconditionError(StrCat(why, ", so its ", slots::DescribeOwned(shard.slots),
@@ -85,7 +93,18 @@ absl::Status CannotDrain(const ClusterView& view, const ShardInfo& shard) {
       why, ". Its shard has ", DescribeKeys(view, shard), " in ", slots::DescribeOwned(shard.slots),
       ", and no replica with a copy is reachable. Start the node again. If it is lost "
       "for good, discard those keys with: slotmesh remove-node ",
-      name, " --accept-data-loss"));
+      name, " ", ConsentTo(Loss::kDeadShard)));
+}
+
+// A retained copy ends with its shard (node/cluster/policy/former_copy.h).
+absl::Status CheckNoCopyIsRetained(const ClusterView& view, const ShardInfo& shard,
+                                   const OperationEnvironment& environment) {
+  const NodeInfo* const keeper = FindRetainedCopy(view, shard);
+  if (keeper == nullptr || shard.slots.empty()) return absl::OkStatus();
+  return environment.Permit(
+      Loss::kLastCopy,
+      AddressOf(*keeper) + " may retain a copy of that shard, which it discards with the shard",
+      "To keep it, follow slotmesh check; to discard it");
 }
 
 // Waits for LeaderIsSteady(), unless a hand-over would fail anyway. After kDoubtTimeout, it only
@@ -93,11 +112,11 @@ absl::Status CannotDrain(const ClusterView& view, const ShardInfo& shard) {
 absl::Status AwaitSteadyLeader(ClusterControl& control, const OperationEnvironment& environment) {
   const auto is_over = [&](const ClusterView& view) {
     const ShardInfo* const shard = view.map->ShardOf(view.myself);
-    return environment.rehearses || !view.ledger.has_majority || shard == nullptr ||
-           !CheckServing(view, *shard).ok() || LeaderIsSteady(view);
+    return !view.ledger.has_majority || shard == nullptr || !CheckServing(view, *shard).ok() ||
+           LeaderIsSteady(view);
   };
   const absl::Status status =
-      AwaitView(control, environment, "the wait for the leader", is_over, kDoubtTimeout);
+      AwaitEffect(control, environment, "the wait for the leader", is_over, kDoubtTimeout);
   return absl::IsDeadlineExceeded(status) ? AwaitOldLeases(control, environment) : status;
 }
 
@@ -124,32 +143,60 @@ void WarnOfLastReplica(const slots::SlotMap& map, const slots::NodeId& leaving,
 // A former primary's spool may have the only record of its last writes. A member that does not
 // answer cannot upload them, so nothing waits for it.
 absl::Status AwaitUploads(ClusterControl& control, const OperationEnvironment& environment,
-                          const NodeInfo& leaving, bool accept_data_loss) {
+                          const NodeInfo& leaving) {
   const auto records = [](const NodeState& member) {
     return member.report.has_value() && member.report->backup_age_seconds.has_value();
   };
   const auto is_over = [&](const ClusterView& view) {
-    return environment.rehearses || std::ranges::none_of(view.nodes, records) ||
+    return std::ranges::none_of(view.nodes, records) ||
            view.StateOf(leaving.id).health != NodeHealth::kOnline ||
            !control.HoldingsOf(leaving.id).value_or(Holdings()).backup_pending;
   };
   absl::Status status = AwaitView(control, environment, "the upload", is_over, kLastUploadTimeout);
   if (!absl::IsDeadlineExceeded(status)) return status;
   const std::string name = AddressOf(leaving);
-  const std::string fault = StrCat("the backup has not stored the last writes of ", name);
-  if (!accept_data_loss) {
-    return absl::FailedPreconditionError(
-        StrCat(fault, ", which stays a member. Check the repository, and run slotmesh remove-node ",
-               name, ". To accept a gap in the backup, add --accept-data-loss"));
+  return environment.Permit(
+      Loss::kBackupGap, StrCat("the backup has not stored the last writes of ", name),
+      StrCat("It stays a member. Check the repository, and run slotmesh remove-node ", name,
+             ". To accept a gap in the backup"));
+}
+
+// Refuses to take over from a running primary while this replica's link to it is broken.
+absl::Status CheckLinkForFailover(ClusterControl& control, const OperationEnvironment& environment,
+                                  const ClusterView& view, bool force) {
+  const ShardInfo* const shard = view.map->ShardOf(view.myself);
+  const uint64_t offset = view.StateOf(view.myself).replication_offset;
+  const bool is_unlinked = Shows(view, view.myself, Symptom::kLinkSyncing) ||
+                           Shows(view, view.myself, Symptom::kLinkDown);
+  // The failover itself refuses a replica without an offset.
+  if (shard == nullptr || offset == 0 || !is_unlinked ||
+      HealthOfPrimary(view, *shard) != PrimaryHealth::kServing) {
+    return absl::OkStatus();
   }
-  environment.Report("risk", "warning: " + fault);
-  return absl::OkStatus();
+  const absl::StatusOr<Holdings> primary = control.HoldingsOf(shard->primary);
+  if (!CanStandIn(primary, {.shard = shard->id, .boot = shard->primary_boot, .is_primary = true}))
+    return absl::OkStatus();
+  const std::string name = AddressOf(*view.map->FindNode(view.myself));
+  const std::string fault = StrCat("the primary ", PrimaryAddress(*view.map, shard->id),
+                                   " runs, but ", name, " has no link to it");
+  const std::string repair =
+      StrCat("Repair the link, whose error is in slotmesh logs --node ", name);
+  if (!force) return absl::FailedPreconditionError(StrCat(fault, ". ", repair));
+  // An older release does not report its offset, and gossip is a moment behind.
+  uint64_t written = view.StateOf(shard->primary).replication_offset;
+  if (primary.ok() && primary->copy.has_value()) written = primary->copy->offset;
+  // Synced writes wait for a member of the in-sync set, so it lacks no acknowledged one.
+  const bool is_in_sync = view.IsSynced(*shard) && !view.LacksSyncedWrites(*shard, view.myself);
+  if (written <= offset || is_in_sync) return absl::OkStatus();
+  return environment.Permit(
+      Loss::kRecentWrites,
+      StrCat(fault, ", and lacks its last ", HumanBytes(written - offset), " of writes"),
+      repair + "; to discard those writes");
 }
 
 }  // namespace
 
-absl::Status Operations::AddNode(const NodeAddress& node, const std::string& replica_of,
-                                 bool accept_data_loss) {
+absl::Status Operations::AddNode(const NodeAddress& node, const std::string& replica_of) {
   const absl::StatusOr<ClusterView> before = control_.View();
   if (!before.ok()) return before.status();
   std::optional<ShardId> shard;
@@ -165,10 +212,12 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     environment_.Report("done", StrCat(ToText(node), " is a member", next), true);
     return absl::OkStatus();
   }
-  if (!accept_data_loss && before->map->FindNode(joined.id) != nullptr)
-    RETURN_IF_ERROR(CheckMayFollow(joined.id, *shard));
+  if (!environment_.accepted.Has(Loss::kNodeKeys) && before->map->FindNode(joined.id) != nullptr)
+    RETURN_IF_ERROR(CheckHasNoOwnKeys(joined.id));
+  environment_.Report("replicas", "making it a replica");
+  RETURN_IF_ERROR(GuardedAssign(control_, environment_, joined.id, *shard));
   if (joined.shard != *shard) WarnOfLastReplica(*before->map, joined.id, environment_);
-  if (auto status = MakeReplica(joined.id, *shard); !status.ok()) return status;
+  RETURN_IF_ERROR(AwaitCopy(joined.id, *shard));
   RETURN_IF_ERROR(AwaitInSync(control_, environment_, {joined}));
   environment_.Report("done", StrCat(ToText(node), " is a replica and has a copy"), true);
   return absl::OkStatus();
@@ -182,7 +231,7 @@ absl::Status Operations::AddNodes(const std::vector<NodeAddress>& nodes,
     RETURN_IF_ERROR(AdmitNode(control_, environment_, node).status());
   RETURN_IF_ERROR(CloseBus());
   if (replicas.has_value()) {
-    if (!environment_.rehearses) RETURN_IF_ERROR(roles.AwaitRest());
+    RETURN_IF_ERROR(roles.AwaitRest());
     RETURN_IF_ERROR(roles.Run({.replicas = replicas, .evens_all_primaries = false}).status());
   }
   ASSIGN_OR_RETURN(const ClusterView view, control_.View());
@@ -201,9 +250,7 @@ absl::Status Operations::RebalanceRoles(bool allow_fewer_copies) {
   return absl::OkStatus();
 }
 
-absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
-  environment_.Report("replicas", "making it a replica");
-  RETURN_IF_ERROR(control_.AssignReplicas({{node, shard}}, kStepTimeout));
+absl::Status Operations::AwaitCopy(const NodeId& node, const ShardId& shard) {
   environment_.Report("copy", "waiting until it has a copy");
   const absl::Time start = environment_.now();
   absl::Time reported = start;
@@ -213,6 +260,9 @@ absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
   const auto is_over = [&](const ClusterView& view) {
     const ShardInfo* const own = view.map->ShardOf(node);
     copied = own != nullptr && own->id == shard && view.StateOf(node).replication_offset > 0;
+    // A failure leaves the obstacle in place, and the next look tries again.
+    if (environment_.accepted.Has(Loss::kLastCopy) && Shows(view, node, Symptom::kCopyRetained))
+      control_.DiscardFormerCopy(node).IgnoreError();
     const absl::Time now = environment_.now();
     obstacle = ObstacleToCopy(view, node);
     if (obstacle.empty()) unhindered = now;
@@ -221,16 +271,16 @@ absl::Status Operations::MakeReplica(const NodeId& node, const ShardId& shard) {
       environment_.Report("copy", StrCat("no copy after ", absl::ToInt64Seconds(now - start), " s",
                                          obstacle.empty() ? "" : ", because ", obstacle));
     }
-    return copied || environment_.rehearses || now - unhindered >= kSettleTimeout;
+    return copied || now - unhindered >= kSettleTimeout;
   };
-  const absl::Status status = WaitUntil("the copying", is_over, kCopyTimeout);
+  const absl::Status status =
+      AwaitEffect(control_, environment_, "the copying", is_over, kCopyTimeout);
   if (!status.ok() || copied) return status;
   return absl::DeadlineExceededError(StrCat("the new replica gets no copy, because ", obstacle));
 }
 
 absl::Status AwaitInSync(ClusterControl& control, const OperationEnvironment& environment,
                          const std::vector<NodeInfo>& members) {
-  if (environment.rehearses) return absl::OkStatus();
   std::vector<std::string> lagging;
   const auto all_in_sync = [&](const ClusterView& view) {
     lagging.clear();
@@ -243,7 +293,7 @@ absl::Status AwaitInSync(ClusterControl& control, const OperationEnvironment& en
     return lagging.empty();
   };
   const absl::Status status =
-      AwaitView(control, environment, "the copying", all_in_sync, kSettleTimeout);
+      AwaitEffect(control, environment, "the copying", all_in_sync, kSettleTimeout);
   if (!absl::IsDeadlineExceeded(status) || lagging.empty()) return status;
   for (const std::string& replica : lagging) {
     environment.Report("copy", StrCat("warning: ", replica,
@@ -252,34 +302,12 @@ absl::Status AwaitInSync(ClusterControl& control, const OperationEnvironment& en
   return absl::OkStatus();
 }
 
-absl::Status Operations::CheckCopySurvives(const NodeId& node) {
-  const auto is_last_copy = [&](const ClusterView& view) {
-    const ShardInfo* const shard = view.map->ShardOf(node);
-    return shard != nullptr && !shard->slots.empty() && !shard->primary.is_zero() &&
-           shard->primary != node && HealthOfPrimary(view, *shard) != PrimaryHealth::kServing &&
-           HasReachableCopy(view, node) && FindCopy(view, *shard, node) == nullptr;
-  };
-  absl::StatusOr<ClusterView> view = control_.View();
-  if (view.ok() && is_last_copy(*view)) view = SettledView();
-  if (!view.ok()) return view.status();
-  if (!is_last_copy(*view)) return GuardLastCopy(control_, *view, node);
-  const ShardInfo& shard = *view->map->ShardOf(node);
-  const std::string name = AddressOf(*view->map->FindNode(node));
-  return absl::FailedPreconditionError(
-      StrCat(name, " has the only reachable copy of ", DescribeKeys(*view, shard),
-             ", because its primary ", WhyNotServing(*view, shard),
-             ". To keep them, promote it (slotmesh failover ", name,
-             " --force); to give them up, add --accept-data-loss"));
-}
-
-absl::Status Operations::CheckMayFollow(const NodeId& node, const ShardId& shard) {
+absl::Status Operations::CheckHasNoOwnKeys(const NodeId& node) {
   // A primary that has just been drained may still report the keys that it had.
   uint64_t keys = 0;
-  bool follows = false;
   const auto has_no_own_keys = [&](const ClusterView& now) {
     const ShardInfo* const own = now.map->ShardOf(node);
     const std::optional<HealthReport>& report = now.StateOf(node).report;
-    follows = own != nullptr && own->id == shard;
     const bool without_slots = IsPrimary(own, node) && own->slots.empty();
     keys = without_slots && report.has_value() ? report->keys : 0;
     // In a large cluster, the report may not have been forwarded yet.
@@ -288,14 +316,12 @@ absl::Status Operations::CheckMayFollow(const NodeId& node, const ShardId& shard
     return keys == 0 && !awaited;
   };
   absl::Status status = WaitUntil("the wait for its report", has_no_own_keys, kDoubtTimeout);
-  if (keys > 0) {
-    return absl::FailedPreconditionError(
-        StrCat("the node holds ", Counted(keys, "key"),
-               " of slots that it does not own, and a replica discards its own keys. To "
-               "remove them, add --accept-data-loss"));
-  }
-  if (!status.ok() || follows) return status;
-  return CheckCopySurvives(node);
+  if (keys == 0) return status;
+  return environment_.Permit(
+      Loss::kNodeKeys,
+      StrCat("the node holds ", Counted(keys, "key"),
+             " of slots that it does not own, and a replica discards its own keys"),
+      "To remove them");
 }
 
 absl::StatusOr<Plan> Operations::PlanToEmpty(const ClusterView& view, const ShardInfo& shard) {
@@ -335,6 +361,7 @@ absl::Status Operations::DrainShard(const ShardId& id) {
 // The primary stays a member until its slots have new owners, so a repeated command finds it.
 absl::Status Operations::GiveUpShard(const ClusterView& view, const ShardInfo& shard) {
   if (!shard.slots.empty() && FindCopy(view, shard) != nullptr) return CannotDrain(view, shard);
+  RETURN_IF_ERROR(CheckNoCopyIsRetained(view, shard, environment_));
   const std::string keys = DescribeKeys(view, shard);
   if (auto status = control_.GiveUpShard(shard.primary, kSettleTimeout); !status.ok())
     return status;
@@ -354,9 +381,9 @@ absl::Status Operations::GiveUpShard(const ClusterView& view, const ShardInfo& s
   return plan.ok() ? runner_.RunAssignments(*plan).status() : plan.status();
 }
 
-absl::Status Operations::EmptyShard(const NodeInfo& node, bool accept_data_loss) {
+absl::Status Operations::EmptyShard(const NodeInfo& node) {
   absl::Status drained;
-  bool has_answered = false;  // The caller has then agreed only to evictions.
+  bool may_give_up = environment_.accepted.Has(Loss::kDeadShard);
   // The second pass handles a primary whose failure only the aborted move has shown.
   for (int pass = 0; pass < 2; ++pass) {
     const absl::StatusOr<ClusterView> view = SettledView();
@@ -364,10 +391,11 @@ absl::Status Operations::EmptyShard(const NodeInfo& node, bool accept_data_loss)
     const ShardInfo* const shard = view->map->ShardOf(node.id);
     if (!IsPrimary(shard, node.id)) return absl::OkStatus();
     const bool unreachable = IsUnreachable(HealthOfPrimary(*view, *shard));
-    if (unreachable && accept_data_loss && !has_answered) return GiveUpShard(*view, *shard);
+    if (unreachable && may_give_up) return GiveUpShard(*view, *shard);
     if (shard->slots.empty()) return GuardStrandedKeys(control_, environment_, *shard);
     if (pass > 0 && !unreachable) break;
-    has_answered = accept_data_loss && !unreachable && control_.HoldingsOf(node.id).ok();
+    // The consent is for a primary that is dead now, and not for one that dies during its drain.
+    may_give_up = may_give_up && !control_.HoldingsOf(node.id).ok();
     drained = DrainShard(shard->id);
     if (!absl::IsAborted(drained)) break;
   }
@@ -398,7 +426,7 @@ absl::Status Operations::DealOutReplicas(const NodeInfo& primary) {
     if (next == nullptr) return absl::OkStatus();
     environment_.Report("replicas", StrCat("giving ", AddressOf(*view->map->FindNode(replica)),
                                            ", its replica, to another primary"));
-    auto status = control_.AssignReplicas({{replica, next->id}}, kStepTimeout);
+    auto status = GuardedAssign(control_, environment_, replica, next->id);
     if (!status.ok()) return status;
     status = WaitUntil("the change of primary", [&](const ClusterView& now) {
       const ShardInfo* const own = now.map->ShardOf(replica);
@@ -408,30 +436,31 @@ absl::Status Operations::DealOutReplicas(const NodeInfo& primary) {
   }
 }
 
-absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_loss) {
+absl::Status Operations::RemoveNode(const std::string& name, const std::string& expected_role) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
   const absl::StatusOr<NodeInfo> node = FindMember(*view->map, name);
   if (!node.ok()) return node.status();
-  if (!accept_data_loss) RETURN_IF_ERROR(CheckCopySurvives(node->id));
-  // A replica may have been promoted while that check waited.
-  const absl::StatusOr<ClusterView> checked = control_.View();
-  if (!checked.ok()) return checked.status();
-  if (IsPrimary(checked->map->ShardOf(node->id), node->id))
-    RETURN_IF_ERROR(EmptyShard(*node, accept_data_loss));
-  RETURN_IF_ERROR(AwaitUploads(control_, environment_, *node, accept_data_loss));
-  if (auto status = DealOutReplicas(*node); !status.ok()) return status;
-  WarnOfLastReplica(*checked->map, node->id, environment_);
+  // A replica that is promoted from now on is not drained. The ledger refuses its removal.
+  const bool is_primary = IsPrimary(view->map->ShardOf(node->id), node->id);
+  const NodeRole role = node->arbiter ? NodeRole::kArbiter
+                        : is_primary  ? NodeRole::kPrimary
+                                      : NodeRole::kReplica;
+  RETURN_IF_ERROR(CheckRole(AddressOf(*node), role, expected_role));
+  if (is_primary) RETURN_IF_ERROR(EmptyShard(*node));
+  RETURN_IF_ERROR(AwaitUploads(control_, environment_, *node));
+  if (is_primary) RETURN_IF_ERROR(DealOutReplicas(*node));
   environment_.Report("remove", StrCat("taking ", UniqueName(*view->map, *node), " out"));
-  if (auto refused = control_.Forget(node->id, kStepTimeout); !refused.ok()) {
+  if (auto refused = GuardedForget(control_, environment_, node->id); !refused.ok()) {
     // The leader of a declared cluster may have removed the member first. A node that removes
     // itself may learn of that before the answer, and then begins a log of its own.
     const absl::StatusOr<ClusterView> now = control_.View();
     if (!now.ok()) return refused;
     const bool has_left = now->myself == node->id && now->map->data().nodes.size() == 1 &&
-                          now->map->version().log != checked->map->version().log;
+                          now->map->version().log != view->map->version().log;
     if (!has_left && now->map->FindNode(node->id) != nullptr) return refused;
   }
+  WarnOfLastReplica(*view->map, node->id, environment_);
   auto status = WaitUntil("the removal", [&](const ClusterView& now) {
     return now.map->FindNode(node->id) == nullptr || now.myself == node->id;
   });
@@ -441,7 +470,7 @@ absl::Status Operations::RemoveNode(const std::string& name, bool accept_data_lo
   return absl::OkStatus();
 }
 
-absl::Status Operations::Failover(bool force, bool accept_data_loss) {
+absl::Status Operations::Failover(bool force) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
   const NodeId self = view->myself;
@@ -449,10 +478,12 @@ absl::Status Operations::Failover(bool force, bool accept_data_loss) {
     return IsPrimary(now.map->ShardOf(self), self);
   };
   if (!leads(*view)) {
+    RETURN_IF_ERROR(CheckLinkForFailover(control_, environment_, *view, force));
     RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion(self));
     if (!force) RETURN_IF_ERROR(AwaitSteadyLeader(control_, environment_));
     environment_.Report("failover", force ? "taking over" : "asking the primary to make way");
-    auto status = control_.Failover(force, accept_data_loss, kStepTimeout);
+    const bool may_lose = force && environment_.accepted.Has(Loss::kRecentWrites);
+    auto status = control_.Failover(force, may_lose, kStepTimeout);
     if (!status.ok()) return status;
     status = WaitUntil("the failover", leads, kFailoverTimeout);
     if (!status.ok()) return status;

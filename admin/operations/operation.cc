@@ -24,6 +24,14 @@ std::string WhyUnseparated(const ClusterView& view, const slots::ShardId& shard)
 
 }  // namespace
 
+absl::Status OperationEnvironment::Permit(Loss loss, const std::string& harm,
+                                          const std::string& remedy) const {
+  if (!accepted.Has(loss))
+    return absl::FailedPreconditionError(StrCat(harm, ". ", remedy, ", add ", ConsentTo(loss)));
+  Report("risk", "warning: " + harm);
+  return absl::OkStatus();
+}
+
 absl::Status AwaitView(ClusterControl& control, const OperationEnvironment& environment,
                        const std::string& what,
                        const std::function<bool(const ClusterView&)>& holds,
@@ -42,19 +50,29 @@ absl::Status AwaitView(ClusterControl& control, const OperationEnvironment& envi
   }
 }
 
+absl::Status AwaitEffect(ClusterControl& control, const OperationEnvironment& environment,
+                         const std::string& what,
+                         const std::function<bool(const ClusterView&)>& holds,
+                         absl::Duration timeout) {
+  const auto is_over = [&](const ClusterView& view) {
+    return holds(view) || environment.rehearses;
+  };
+  return AwaitView(control, environment, what, is_over, timeout);
+}
+
 absl::Status AwaitOldLeases(ClusterControl& control, const OperationEnvironment& environment) {
   const auto is_over = [](const ClusterView& view) {
     return !view.ledger.has_majority || !LeaderAwaitsLeases(view);
   };
   ASSIGN_OR_RETURN(const ClusterView view, control.View());
-  if (environment.rehearses || is_over(view)) return absl::OkStatus();
+  if (is_over(view)) return absl::OkStatus();
   ASSIGN_OR_RETURN(const FailoverState own, control.OwnFailoverState());
   if (own.node_timeout > kReportWaitEvery) {
     environment.Report("failover", StrCat("waiting up to ", absl::FormatDuration(own.node_timeout),
                                           " (cluster-node-timeout) for the ledger's new leader"));
   }
   const absl::Status status =
-      AwaitView(control, environment, "the wait for the leader", is_over, own.node_timeout);
+      AwaitEffect(control, environment, "the wait for the leader", is_over, own.node_timeout);
   return absl::IsCancelled(status) ? status : absl::OkStatus();
 }
 

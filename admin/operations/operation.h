@@ -15,6 +15,7 @@
 #include "admin/planning/plan.h"
 #include "admin/view/cluster_control.h"
 #include "admin/view/cluster_view.h"
+#include "admin/view/loss.h"
 
 namespace slotmesh::admin {
 
@@ -51,20 +52,23 @@ struct ProgressReport {
   std::vector<std::string> obstacles;
 };
 
-// An operation's response to a change that would make a node evict keys.
-enum class OnEvictions : uint8_t { kIgnore, kWarn, kRefuse };
-
 struct OperationEnvironment {
   std::function<absl::Time()> now;
   std::function<void(absl::Duration)> sleep;
   std::function<bool()> cancelled;  // The caller has gone.
   std::function<void(const ProgressReport&)> report;
-  OnEvictions on_evictions = OnEvictions::kIgnore;
+  Losses accepted = {};  // By the operator. A change that needs another one is refused.
+  bool forecasts_evictions =
+      false;               // False: nodes evict as their settings say, and nobody is told.
   bool rehearses = false;  // The operation works on a Rehearsal (admin/view/rehearsal.h).
 
   void Report(std::string phase, std::string text, bool finished = false) const {
     report({.phase = std::move(phase), .text = std::move(text), .finished = finished});
   }
+  // The one gate for a step that loses data. Warns of `harm` if the loss is accepted. Otherwise
+  // returns FAILED_PRECONDITION with `harm`, `remedy` and the option that accepts it. `remedy` ends
+  // before ", add OPTION".
+  absl::Status Permit(Loss loss, const std::string& harm, const std::string& remedy) const;
 };
 
 // Polls the view until `holds`. DEADLINE_EXCEEDED with `what` after `timeout`.
@@ -72,6 +76,13 @@ absl::Status AwaitView(ClusterControl& control, const OperationEnvironment& envi
                        const std::string& what,
                        const std::function<bool(const ClusterView&)>& holds,
                        absl::Duration timeout);
+
+// As AwaitView(), for a state that only time brings about. A rehearsal looks once, and goes on.
+// No other code may skip anything in a rehearsal, so that a dry run meets every guard.
+absl::Status AwaitEffect(ClusterControl& control, const OperationEnvironment& environment,
+                         const std::string& what,
+                         const std::function<bool(const ClusterView&)>& holds,
+                         absl::Duration timeout);
 
 // Waits while LeaderAwaitsLeases(), at most for a node timeout, which may exceed kFailoverTimeout.
 // Call before a hand-over, so that the primary keeps taking writes meanwhile.

@@ -1,7 +1,9 @@
 #include "admin/operations/operations.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <tuple>
+#include <utility>
 
 #include "absl/types/span.h"
 #include "admin/diagnosis/check.h"
@@ -55,6 +57,23 @@ bool AllHaveSlots(const SlotMap& map) {
   return std::all_of(shards.begin(), shards.end(), [](const ShardInfo& shard) {
     return shard.primary.is_zero() || !shard.slots.empty();
   });
+}
+
+// REQUIRES: all slots have an owner.
+absl::Status CheckFormedAsAsked(const ClusterView& view, int replicas) {
+  const auto& shards = view.map->data().shards;
+  size_t fewest = SIZE_MAX;
+  for (const ShardInfo& shard : shards) fewest = std::min(fewest, shard.replicas.size());
+  if (std::cmp_less(fewest, replicas)) {
+    return absl::FailedPreconditionError(
+        StrCat("the cluster is formed already, but with ", Counted(shards.size(), "shard"),
+               ", of which one has ", Counted(fewest, "replica"), " instead of ", replicas,
+               ". create changes no formed cluster: use slotmesh drain and slotmesh add-node "
+               "--replica-of"));
+  }
+  if (view.ok) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "the cluster is formed already, but does not serve; slotmesh check shows what to do");
 }
 
 // Asks the serving primaries for slots without an owner of which they hold keys.
@@ -115,7 +134,7 @@ absl::Status Operations::CloseBus() {
 
 absl::StatusOr<Operations::Parts> Operations::DealOut(const std::vector<NodeAddress>& order,
                                                       int replicas) {
-  if (replicas > 0 && !environment_.rehearses)
+  if (replicas > 0)
     RETURN_IF_ERROR(WaitUntil("the wait for the members' machines", &AllPlacesAreKnown));
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
@@ -144,12 +163,21 @@ absl::StatusOr<Operations::Parts> Operations::DealOut(const std::vector<NodeAddr
   return parts;
 }
 
+// Forming never takes a replica from a shard with slots, so it needs no guard for the last copy.
 absl::Status Operations::AssignReplicas(const Parts& parts) {
+  ASSIGN_OR_RETURN(const ClusterView view, control_.View());
   std::vector<std::pair<slots::NodeId, ShardId>> assignments;
   for (const ShardMembers& shard : parts.shards) {
     for (size_t i = 1; i < shard.members.size(); ++i)
       assignments.emplace_back(parts.nodes[shard.members[i]].id,
                                parts.nodes[shard.members[0]].shard);
+  }
+  for (const auto& [node, shard] : assignments) {
+    const ShardInfo* const own = view.map->ShardOf(node);
+    if (own == nullptr || own->id == shard || own->slots.empty()) continue;
+    return absl::FailedPreconditionError(StrCat(
+        AddressOf(*view.map->FindNode(node)),
+        " has a role in a formed cluster, which create does not change: use slotmesh add-node"));
   }
   return control_.AssignReplicas(assignments, kStepTimeout);
 }
@@ -181,7 +209,8 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
   const size_t members = others.size() + 1;
   const int assigned = view->map->assigned_slots();
   const size_t known = view->map->data().nodes.size();
-  if (assigned == slots::kSlotCount && known == members && view->ok && AllHaveSlots(*view->map)) {
+  if (assigned == slots::kSlotCount && known == members && AllHaveSlots(*view->map)) {
+    RETURN_IF_ERROR(CheckFormedAsAsked(*view, replicas));
     if (auto status = CloseBus(); !status.ok()) return status;
     environment_.Report("done", "the cluster is formed already", true);
     return absl::OkStatus();
@@ -211,16 +240,18 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
     environment_.Report("replicas", StrCat("assigning ", Counted(replicas_made, "replica")));
     if (status = AssignReplicas(*parts); !status.ok()) return status;
   }
-  if (status = AssignSlots(*parts); !status.ok() || environment_.rehearses) return status;
+  if (status = AssignSlots(*parts); !status.ok()) return status;
   // A node that is alone keeps its bus open until it has slots.
   if (status = others.empty() ? CloseBus() : absl::OkStatus(); !status.ok()) return status;
   // Until the voters have settled, one node's failure could stop the cluster.
-  status = WaitUntil("the forming",
-                     [](const ClusterView& now) { return now.ok && VotersHaveSettled(now); });
+  status = AwaitEffect(
+      control_, environment_, "the forming",
+      [](const ClusterView& now) { return now.ok && VotersHaveSettled(now); }, kSettleTimeout);
   if (!status.ok()) return status;
   if (replicas_made > 0) {
     environment_.Report("copy", "waiting until the replicas have copies");
-    if (status = WaitUntil("the copying", &AllHaveCopies); !status.ok()) return status;
+    RETURN_IF_ERROR(
+        AwaitEffect(control_, environment_, "the copying", &AllHaveCopies, kSettleTimeout));
     RETURN_IF_ERROR(AwaitInSync(control_, environment_, parts->nodes));
   }
   const std::string with =

@@ -46,21 +46,20 @@ class Operations {
   // and then give the others their share.
   absl::Status Form(const std::vector<NodeAddress>& others, int replicas);
   // `replica_of`: a member of the shard that it is to be a replica of; empty: none. A node that
-  // is a member already discards keys that no other node has only with `accept_data_loss`.
-  absl::Status AddNode(const NodeAddress& node, const std::string& replica_of,
-                       bool accept_data_loss = false);
+  // is a member already discards keys that no other node has only with consent.
+  absl::Status AddNode(const NodeAddress& node, const std::string& replica_of);
   // Joins fresh nodes. With `replicas`, they then become missing replicas and new shards.
   absl::Status AddNodes(const std::vector<NodeAddress>& nodes, std::optional<size_t> replicas);
   // Separates copies and evens out the primaries, as RoleRunner::Run() does.
   absl::Status RebalanceRoles(bool allow_fewer_copies);
   // Its shard's slots and databases go to the other shards.
   absl::Status Drain(const std::string& name);
-  // Drains it first; replicas that it has go to other shards. With `accept_data_loss` the shard
-  // of a dead primary is given up: its slots go empty to the other shards, and its dead replicas
-  // are removed too. Removing a shard's last reachable copy also needs `accept_data_loss`.
-  absl::Status RemoveNode(const std::string& name, bool accept_data_loss = false);
+  // Drains it first; replicas that it has go to other shards. With Loss::kDeadShard the shard of a
+  // dead primary is given up: its slots go empty to the other shards, and its dead replicas are
+  // removed too. FAILED_PRECONDITION unless `expected_role` is empty or the name of its role.
+  absl::Status RemoveNode(const std::string& name, const std::string& expected_role = "");
   // The node that does this, a replica, becomes its shard's primary.
-  absl::Status Failover(bool force, bool accept_data_loss);
+  absl::Status Failover(bool force);
   absl::Status Reshard(const std::string& to, int slots, const std::vector<std::string>& from,
                        bool dry_run);
   // Moves these hash slots from their owners. Unlike Reshard, it can be repeated.
@@ -98,14 +97,12 @@ class Operations {
   absl::Status AssignEvenly(const Parts& parts);
   // All slots have an owner afterwards, and each primary its share: keys move with their slots.
   absl::Status AssignSlots(const Parts& parts);
-  // And waits until it has a copy. Fails if a known obstacle lasts for kSettleTimeout.
-  absl::Status MakeReplica(const slots::NodeId& node, const slots::ShardId& shard);
-  // OK if no keys are lost when the member discards its data or leaves the cluster.
-  absl::Status CheckCopySurvives(const slots::NodeId& node);
-  // OK if the member may become a replica of `shard`, which discards the keys that it has now.
-  absl::Status CheckMayFollow(const slots::NodeId& node, const slots::ShardId& shard);
+  // For a new replica of `shard`. Fails if a known obstacle lasts for kSettleTimeout.
+  absl::Status AwaitCopy(const slots::NodeId& node, const slots::ShardId& shard);
+  // OK unless the member is a primary with keys of its own, which a replica discards.
+  absl::Status CheckHasNoOwnKeys(const slots::NodeId& node);
   // If `node` is a primary, its shard has no slots afterwards.
-  absl::Status EmptyShard(const slots::NodeInfo& node, bool accept_data_loss);
+  absl::Status EmptyShard(const slots::NodeInfo& node);
   absl::Status DrainShard(const slots::ShardId& id);
   absl::StatusOr<Plan> PlanToEmpty(const ClusterView& view, const slots::ShardInfo& shard);
   absl::Status GiveUpShard(const ClusterView& view, const slots::ShardInfo& shard);

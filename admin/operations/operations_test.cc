@@ -67,7 +67,7 @@ TEST_F(OperationsTest, FormAndAddNodeWaitUntilTheNewMemberHasItsShard) {
     LateShardControl control(TestMapData({""}));
     control.reachable_ = {TestMapData({"", ""}).nodes[1]};
     const NodeAddress node{"127.0.0.1", 7001};
-    EXPECT_EQ(form ? Make(control).Form({node}, 0) : Make(control).AddNode(node, "", false),
+    EXPECT_EQ(form ? Make(control).Form({node}, 0) : Make(control).AddNode(node, ""),
               absl::OkStatus());
     EXPECT_LT(control.late_views_, 0);
   }
@@ -406,7 +406,7 @@ TEST_F(OperationsTest, RemovingTheLastReplicaOfAShardWarns) {
   data.shards[0].replicas = {TestNode(2)};
   FakeControl control(data);
   ASSERT_EQ(Make(control).RemoveNode("127.0.0.1:7001"), absl::OkStatus());
-  EXPECT_EQ(reports_.front().text, "warning: 127.0.0.1:7000 is left without a replica");
+  EXPECT_EQ(reports_.at(1).text, "warning: 127.0.0.1:7000 is left without a replica");
 }
 
 TEST_F(OperationsTest, DeadNodeWithSlotsIsNotDrained) {
@@ -434,7 +434,7 @@ TEST_F(OperationsTest, AHandOverWaitsWhileTheLeaderIsNew) {
     LongTimeoutControl control(test.map);
     control.new_leader_views_ = static_cast<int>(is_new_for / kPollEvery);
     const absl::Time start = now_;
-    EXPECT_EQ(Make(control).Failover(false, false), absl::OkStatus());
+    EXPECT_EQ(Make(control).Failover(false), absl::OkStatus());
     EXPECT_LE(now_ - start, is_new_for);
   }
 }
@@ -446,13 +446,13 @@ TEST_F(OperationsTest, FailoverEndsWhenTheReplicaIsThePrimary) {
   data.shards[0].replicas = {TestNode(1)};
   FakeControl control(data);
   control.keeps_primary_ = true;
-  EXPECT_EQ(Make(control).Failover(false, false).code(), absl::StatusCode::kDeadlineExceeded);
+  EXPECT_EQ(Make(control).Failover(false).code(), absl::StatusCode::kDeadlineExceeded);
   control.keeps_primary_ = false;
   control.health_[TestNode(2)] = NodeHealth::kFailed;
-  EXPECT_THAT(Message(Make(control).Failover(false, false)), HasSubstr("down"));
-  ASSERT_EQ(Make(control).Failover(true, false), absl::OkStatus());
+  EXPECT_THAT(Message(Make(control).Failover(false)), HasSubstr("down"));
+  ASSERT_EQ(Make(control).Failover(true), absl::OkStatus());
   EXPECT_EQ(control.Shard(TestShard(2)).primary, TestNode(1));
-  EXPECT_EQ(Make(control).Failover(false, false), absl::OkStatus());
+  EXPECT_EQ(Make(control).Failover(false), absl::OkStatus());
 }
 
 TEST_F(OperationsTest, MembersAreFoundByAllTheirNames) {

@@ -17,7 +17,7 @@ using testing::HasSubstr;
 // Four primaries of 4096 slots. Node n listens on port 6999 + n and reports 1000 n keys.
 class OutageOperations : public testing::Test {
  protected:
-  Operations Run() {
+  Operations Run(Losses accepted = {}) {
     return Operations(control_, {.now = [this] { return now_; },
                                  .sleep = [this](absl::Duration duration) { now_ += duration; },
                                  .cancelled = [] { return false; },
@@ -26,7 +26,8 @@ class OutageOperations : public testing::Test {
                                        said_ += report.text + "\n";
                                        last_ = report;
                                        on_report_();
-                                     }});
+                                     },
+                                 .accepted = accepted});
   }
   static std::string NameOf(int node) { return "127.0.0.1:" + std::to_string(6999 + node); }
   static std::string Message(const absl::Status& status) { return std::string(status.message()); }
@@ -39,6 +40,11 @@ class OutageOperations : public testing::Test {
     control_.data_.nodes.push_back(node);
     control_.Shard(node.shard).replicas.push_back(node.id);
     control_.copied_.push_back(node.id);
+    SetCopy(5, shard, 100);
+  }
+  void SetCopy(int node, int shard, uint64_t offset, CopyState state = CopyState::kCurrent) {
+    control_.holdings_[TestNode(node)] = {.keys = 5000,
+                                          .copy = OwnCopy{TestShard(shard), state, offset}};
   }
 
   FakeControl control_{TestMapData({"0-4095", "4096-8191", "8192-12287", "12288-16383"})};
@@ -59,10 +65,10 @@ TEST_F(OutageOperations, RemovalOfADeadPrimarySaysWhatWouldBeLost) {
 TEST_F(OutageOperations, DeadShardsAreGivenUpOneAfterTheOther) {
   AddReplicaTo(2);
   for (const int node : {2, 3, 5}) Kill(node);
-  ASSERT_EQ(Run().RemoveNode(NameOf(2), true), absl::OkStatus());
+  ASSERT_EQ(Run({Loss::kDeadShard}).RemoveNode(NameOf(2)), absl::OkStatus());
   EXPECT_THAT(said_, AllOf(HasSubstr("5000 keys"), HasSubstr("dead replica 127.0.0.1:7004")));
   EXPECT_EQ(SlotsOf(3).count(), 4096);
-  ASSERT_EQ(Run().RemoveNode(NameOf(3), true), absl::OkStatus());
+  ASSERT_EQ(Run({Loss::kDeadShard}).RemoveNode(NameOf(3)), absl::OkStatus());
   EXPECT_EQ(SlotsOf(1).count(), kSlotCount / 2);
   EXPECT_EQ(SlotsOf(4).count(), kSlotCount / 2);
   EXPECT_EQ(control_.data_.nodes.size(), 2U);
@@ -72,8 +78,8 @@ TEST_F(OutageOperations, DeadShardsAreGivenUpOneAfterTheOther) {
 TEST_F(OutageOperations, AnInterruptedRemovalCanBeRepeated) {
   Kill(2);
   control_.fail_assignment_ = true;
-  ASSERT_FALSE(Run().RemoveNode(NameOf(2), true).ok());
-  ASSERT_EQ(Run().RemoveNode(NameOf(2), true), absl::OkStatus());
+  ASSERT_FALSE(Run({Loss::kDeadShard}).RemoveNode(NameOf(2)).ok());
+  ASSERT_EQ(Run({Loss::kDeadShard}).RemoveNode(NameOf(2)), absl::OkStatus());
   EXPECT_TRUE(control_.View()->ok);
   EXPECT_EQ(control_.data_.nodes.size(), 3U);
 }
@@ -81,14 +87,14 @@ TEST_F(OutageOperations, AnInterruptedRemovalCanBeRepeated) {
 TEST_F(OutageOperations, AShardWithALiveReplicaIsNotGivenUp) {
   AddReplicaTo(2);
   Kill(2);
-  EXPECT_THAT(Message(Run().RemoveNode(NameOf(2), true)),
+  EXPECT_THAT(Message(Run({Loss::kDeadShard}).RemoveNode(NameOf(2))),
               HasSubstr("slotmesh failover 127.0.0.1:7004"));
   EXPECT_EQ(SlotsOf(2).count(), 4096);
 }
 
 TEST_F(OutageOperations, ALivePrimaryIsDrainedEvenIfTheLossIsAccepted) {
   Kill(3);
-  ASSERT_EQ(Run().RemoveNode(NameOf(2), true), absl::OkStatus());
+  ASSERT_EQ(Run({Loss::kDeadShard}).RemoveNode(NameOf(2)), absl::OkStatus());
   EXPECT_EQ(control_.moves_.size(), 4096U / kSlotsPerMove);
   EXPECT_EQ(SlotsOf(3).count(), 4096);
 }
@@ -98,18 +104,21 @@ TEST_F(OutageOperations, APrimaryThatFailsWhileItIsDrainedIsNotGivenUp) {
   on_report_ = [this] {
     if (!control_.moves_.empty()) Kill(2);
   };
-  EXPECT_THAT(Message(Run().RemoveNode(NameOf(2), true)), HasSubstr("--accept-data-loss"));
+  EXPECT_THAT(Message(Run({Loss::kDeadShard}).RemoveNode(NameOf(2))),
+              HasSubstr("--accept-data-loss"));
   EXPECT_EQ(SlotsOf(2).count(), 4096);
 }
 
 TEST_F(OutageOperations, TheLastReachableCopyLeavesOnlyIfTheLossIsAccepted) {
   AddReplicaTo(2);
   Kill(2);
-  const auto refusal = AllOf(HasSubstr("5000 keys"), HasSubstr("--accept-data-loss"));
+  const auto refusal = AllOf(HasSubstr("5000 keys"), HasSubstr("--accept-data-loss=last-copy"));
   EXPECT_THAT(Message(Run().RemoveNode(NameOf(5))), refusal);
   control_.reachable_ = {control_.data_.nodes.back()};
   EXPECT_THAT(Message(Run().AddNode({"127.0.0.1", 7004}, NameOf(1))), refusal);
-  EXPECT_EQ(Run().RemoveNode(NameOf(5), true), absl::OkStatus());
+  EXPECT_THAT(Message(Run(Losses::All().Without({Loss::kLastCopy})).RemoveNode(NameOf(5))),
+              refusal);
+  EXPECT_EQ(Run({Loss::kLastCopy}).RemoveNode(NameOf(5)), absl::OkStatus());
 }
 
 TEST_F(OutageOperations, TheLastCopyStaysBeforeTheFailureOfItsPrimaryIsDetected) {
@@ -130,13 +139,20 @@ TEST_F(OutageOperations, TheLastCopyStaysBeforeTheFailureOfItsPrimaryIsDetected)
   EXPECT_THAT(said_, HasSubstr("7001 is left without a replica"));
 }
 
-TEST_F(OutageOperations, AReplicaOfASilentPrimaryLeavesIfAnotherCopyAnswers) {
+TEST_F(OutageOperations, Safety61AReplicaOfASilentPrimaryLeavesOnlyIfACopyAsGoodAnswers) {
   AddReplicaTo(2);
   SlotsOf(1) |= std::exchange(SlotsOf(4), {});
   ASSERT_EQ(control_.AssignReplicas({{TestNode(4), TestShard(2)}}, {}), absl::OkStatus());
   control_.silent_ = {TestNode(2), TestNode(4)};
   EXPECT_THAT(Message(Run().RemoveNode(NameOf(5))), HasSubstr("may have the only copy"));
   control_.silent_.pop_back();
+  SetCopy(4, 2, 99);
+  EXPECT_THAT(Message(Run().RemoveNode(NameOf(5))), HasSubstr("may have the only copy"));
+  SetCopy(4, 2, 100, CopyState::kOutdated);
+  EXPECT_THAT(Message(Run().RemoveNode(NameOf(5))), HasSubstr("may have the only copy"));
+  SetCopy(4, 3, 100);
+  EXPECT_THAT(Message(Run().RemoveNode(NameOf(5))), HasSubstr("may have the only copy"));
+  SetCopy(4, 2, 100);
   EXPECT_EQ(Run().RemoveNode(NameOf(5)), absl::OkStatus());
 }
 
@@ -152,7 +168,7 @@ TEST_F(OutageOperations, AMemberWithKeysOfItsOwnBecomesAReplicaOnlyIfTheLossIsAc
   control_.reachable_ = {control_.data_.nodes.back()};
   EXPECT_THAT(Message(Run().AddNode({"127.0.0.1", 7003}, NameOf(1))),
               AllOf(HasSubstr("4000 keys"), HasSubstr("--accept-data-loss")));
-  EXPECT_EQ(Run().AddNode({"127.0.0.1", 7003}, NameOf(1), true), absl::OkStatus());
+  EXPECT_EQ(Run({Loss::kNodeKeys}).AddNode({"127.0.0.1", 7003}, NameOf(1)), absl::OkStatus());
 }
 
 TEST_F(OutageOperations, RebalanceLeavesOutADeadPrimary) {

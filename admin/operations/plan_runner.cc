@@ -95,6 +95,7 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
     environment_.Report("done", StrCat("would ", DescribePlan(plan, "assign", "move")), true);
     return absl::OkStatus();
   }
+  const uint64_t evicted_before = EvictionGuard(control_, environment_).CountEvictions(plan);
   const absl::StatusOr<int> assigned = RunAssignments(plan);
   if (!assigned.ok()) return assigned.status();
   if (environment_.rehearses && total + CountDatabases(plan) > *assigned)
@@ -121,6 +122,13 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
       progress.slots_done += part.slots.count();
       environment_.report(progress);
     }
+  }
+  // The forecast knows neither the writes of clients nor moves that other tools have begun.
+  const uint64_t evicted = EvictionGuard(control_, environment_).CountEvictions(plan);
+  if (evicted > evicted_before) {
+    environment_.Report("risk",
+                        StrCat("warning: the targets have evicted ",
+                               Counted(evicted - evicted_before, "key"), " during the move"));
   }
   progress.phase = "done";
   progress.text = DescribePlan(plan, "assigned", "moved");

@@ -9,7 +9,6 @@ namespace slotmesh::admin {
 absl::Status RecoverQuorumForAll(ClusterControl& control, const OperationEnvironment& environment) {
   ASSIGN_OR_RETURN(const ClusterView before, control.View());
   RETURN_IF_ERROR(control.RecoverQuorum(kStepTimeout));
-  if (environment.rehearses) return absl::OkStatus();
   // Once this node follows, it hears only the new generation. Earlier reports may be of the old
   // one.
   absl::Time followed = absl::InfiniteFuture();
@@ -26,7 +25,7 @@ absl::Status RecoverQuorumForAll(ClusterControl& control, const OperationEnviron
                            member.report.has_value() && member.report->Has(Symptom::kHasMajority));
     });
   };
-  AwaitView(control, environment, "the recovery", all_follow, kSurvivorsTimeout).IgnoreError();
+  AwaitEffect(control, environment, "the recovery", all_follow, kSurvivorsTimeout).IgnoreError();
   return absl::OkStatus();
 }
 

@@ -56,14 +56,23 @@ void WarnOfSingleCopies(const ClusterView& view, const RoleLayout& layout,
                         const OperationEnvironment& environment) {
   const auto has_replica = [](const ShardMembers& shard) { return shard.members.size() > 1; };
   if (std::ranges::none_of(layout.shards, has_replica)) return;
+  const auto name_of = [&](const ShardMembers& shard) {
+    return AddressOf(view.map->data().nodes[shard.members.front()]);
+  };
+  std::vector<std::string> spares;
+  for (const ShardMembers& shard : layout.shards) {
+    if (!shard.has_slots && !has_replica(shard)) spares.push_back(name_of(shard));
+  }
   for (const ShardMembers& shard : layout.shards) {
     if (!shard.has_slots || has_replica(shard)) continue;
-    const std::string name = AddressOf(view.map->data().nodes[shard.members.front()]);
-    environment.Report(
-        "risk",
-        StrCat("warning: ", name,
-               " is left without a replica. Add one, or dissolve its shard: slotmesh drain ",
-               name));
+    const std::string name = name_of(shard);
+    std::string remedy = "Add one, or dissolve its shard: slotmesh drain " + name;
+    if (!spares.empty()) {
+      remedy = StrCat("To use a spare member: slotmesh add-node ", spares.back(), " --replica-of ",
+                      name);
+      spares.pop_back();
+    }
+    environment.Report("risk", StrCat("warning: ", name, " is left without a replica. ", remedy));
   }
 }
 
@@ -80,7 +89,7 @@ absl::Status RoleRunner::AwaitRestOf(Filter concerned, absl::Duration patience) 
   const auto is_over = [&](const ClusterView& view) {
     const std::optional<Unrest> unrest = FindUnrest(view, concerned);
     fault = unrest.has_value() && unrest->is_fault ? unrest->text : "";
-    if (!unrest.has_value() || environment_.rehearses) return true;
+    if (!unrest.has_value()) return true;
     const absl::Time now = environment_.now();
     if (fault.empty()) faultless = now;
     if (now - faultless >= patience) return true;
@@ -91,7 +100,7 @@ absl::Status RoleRunner::AwaitRestOf(Filter concerned, absl::Duration patience) 
     return false;
   };
   RETURN_IF_ERROR(
-      AwaitView(control_, environment_, "the wait for the copies", is_over, kCopyTimeout));
+      AwaitEffect(control_, environment_, "the wait for the copies", is_over, kCopyTimeout));
   if (fault.empty()) return absl::OkStatus();
   return absl::FailedPreconditionError("no role can change now: " + fault);
 }
@@ -140,29 +149,23 @@ absl::Status RoleRunner::Perform(RoleStep::Kind kind, const slots::NodeInfo& mem
   const slots::ShardInfo* const other = view.map->ShardOf(primary.id);
   if (own == nullptr || other == nullptr || other->primary != primary.id)
     return absl::AbortedError("the roles have changed meanwhile. Run the command again");
-  if (!environment_.rehearses) {
-    const bool needs_copies = kind == RoleStep::Kind::kPromote || !own->slots.empty();
-    const auto in_shard = [&](const slots::NodeInfo& node) {
-      return needs_copies && node.shard == own->id;
-    };
-    RETURN_IF_ERROR(AwaitRestOf(in_shard, kSettleTimeout));
-    if (own->primary == member.id) RETURN_IF_ERROR(CheckHasNoKeys(member));
-    if (kind != RoleStep::Kind::kPromote) {
-      ASSIGN_OR_RETURN(const ClusterView rested, control_.View());
-      RETURN_IF_ERROR(GuardLastCopy(control_, rested, member.id));
-    }
-  }
+  const bool needs_copies = kind == RoleStep::Kind::kPromote || !own->slots.empty();
+  const auto in_shard = [&](const slots::NodeInfo& node) {
+    return needs_copies && node.shard == own->id;
+  };
+  RETURN_IF_ERROR(AwaitRestOf(in_shard, kSettleTimeout));
+  if (own->primary == member.id) RETURN_IF_ERROR(CheckHasNoKeys(member));
   const std::string name = AddressOf(member);
   absl::Status asked;
   switch (kind) {
     case RoleStep::Kind::kReplicate:
       environment_.Report("replicas",
                           StrCat("making ", name, " a replica of ", AddressOf(primary)));
-      asked = control_.AssignReplicas({{member.id, other->id}}, kStepTimeout);
+      asked = GuardedAssign(control_, environment_, member.id, other->id);
       break;
     case RoleStep::Kind::kDetach:
       environment_.Report("replicas", StrCat("making ", name, " a primary without slots"));
-      asked = control_.DetachMember(member);
+      asked = GuardedDetach(control_, environment_, member);
       break;
     case RoleStep::Kind::kPromote:
       RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion(member.id));
@@ -188,7 +191,7 @@ absl::StatusOr<size_t> RoleRunner::Run(const RoleGoal& goal) {
   const std::vector<slots::NodeInfo>& members = view.map->data().nodes;
   for (const RoleStep& step : plan.steps)
     RETURN_IF_ERROR(Perform(step.kind, members[step.member], members[step.primary]));
-  if (!environment_.rehearses) RETURN_IF_ERROR(AwaitRestOf(EveryMember, kSettleTimeout));
+  RETURN_IF_ERROR(AwaitRestOf(EveryMember, kSettleTimeout));
   return plan.steps.size();
 }
 

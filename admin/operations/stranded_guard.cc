@@ -23,7 +23,6 @@ slots::SlotSet SlotsAtRisk(const Plan& plan, const slots::ShardInfo& shard) {
 
 absl::Status GuardShards(ClusterControl& control, const OperationEnvironment& environment,
                          absl::FunctionRef<slots::SlotSet(const slots::ShardInfo&)> at_risk) {
-  if (environment.on_evictions == OnEvictions::kIgnore) return absl::OkStatus();
   ASSIGN_OR_RETURN(const ClusterView view, control.View());
   for (const slots::ShardInfo& shard : view.map->data().shards) {
     if (!Shows(view, shard.primary, Symptom::kKeysStranded)) continue;
@@ -35,12 +34,9 @@ absl::Status GuardShards(ClusterControl& control, const OperationEnvironment& en
     const std::string name = PrimaryAddress(*view.map, shard.id);
     const std::string harm = StrCat("this change can delete the stranded keys of ",
                                     Counted(lost.count(), "slot"), " on ", name);
-    if (environment.on_evictions == OnEvictions::kRefuse) {
-      return absl::FailedPreconditionError(
-          StrCat("refused, because ", harm, ". To keep the keys, run slotmesh recover-keys ", name,
-                 " first; to delete them, add --accept-data-loss"));
-    }
-    environment.Report("risk", "warning: " + harm);
+    RETURN_IF_ERROR(environment.Permit(
+        Loss::kStrandedKeys, harm,
+        StrCat("To keep the keys, run slotmesh recover-keys ", name, " first; to delete them")));
   }
   return absl::OkStatus();
 }

@@ -1,9 +1,8 @@
 // Keeps an operator's change from deleting stranded keys unasked, which may be their only copy.
 //
 // A primary deletes the stranded keys of a slot that moves to it, and all of them once it is no
-// primary any more. The checks take consent from OperationEnvironment::on_evictions: they report a
-// warning, or return FAILED_PRECONDITION. They ask only the members that report such keys. Calls
-// block.
+// primary any more. That needs consent to Loss::kStrandedKeys. The checks ask only the members that
+// report such keys. Calls block.
 #ifndef SLOTMESH_ADMIN_OPERATIONS_STRANDED_GUARD_H_
 #define SLOTMESH_ADMIN_OPERATIONS_STRANDED_GUARD_H_
 

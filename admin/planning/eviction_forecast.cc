@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_join.h"
 #include "admin/view/byte_text.h"
+#include "admin/view/loss.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -136,9 +137,9 @@ std::string DescribeRefusedWrites(absl::Span<const Overflow> overflows) {
 
 absl::Status RefuseEvictions(const std::string& evicted) {
   if (evicted.empty()) return absl::OkStatus();
-  return absl::FailedPreconditionError(
-      StrCat("refused, because ", evicted,
-             ". To keep the keys, allow more memory; to evict them, add --accept-data-loss"));
+  return absl::FailedPreconditionError(StrCat(
+      "refused, because ", evicted, ". To keep the keys, allow more memory; to evict them, add ",
+      ConsentTo(Loss::kEvictions)));
 }
 
 }  // namespace slotmesh::admin

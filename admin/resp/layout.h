@@ -43,6 +43,8 @@ struct Layout : backup::Layout {
   };
 
   std::vector<HostPort> PrimariesWithSlots() const;
+  // True for a node that has no slots and no other member, such as a fresh or a removed one.
+  bool IsLone() const { return members.size() <= 1 && PrimariesWithSlots().empty(); }
 
   Self self = {};
   std::vector<std::string> members = {};  // Their ids.

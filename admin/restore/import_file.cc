@@ -31,7 +31,7 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   std::set<int> databases;
   DestinationRoom room(cluster);
   KeyBatches lookups(writer, WriteAction::kLookUp, 0, go_on);
-  const bool forecasts = options.dry_run || !options.accept_data_loss;
+  const bool forecasts = options.dry_run || !options.accepted.Has(Loss::kEvictions);
   const absl::StatusOr<RdbNotes> notes = file->Read([&](int database, const node::Entry& entry) {
     const bool expired = entry.IsExpired(now_ms);
     ++(expired ? counts.expired : counts.copied);
@@ -49,7 +49,8 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   RETURN_IF_ERROR(writer.CheckRoom(databases, options.replace));
   if (options.replace && room.MayEvict(databases)) RETURN_IF_ERROR(lookups.Flush());
   counts.eviction_forecast = room.Forecast();
-  if (!options.accept_data_loss) RETURN_IF_ERROR(RefuseEvictions(counts.eviction_forecast));
+  if (!options.accepted.Has(Loss::kEvictions))
+    RETURN_IF_ERROR(RefuseEvictions(counts.eviction_forecast));
   LibraryCopy libraries(cluster, options.replace);
   absl::Status done =
       options.dry_run ? libraries.Check(notes->libraries) : libraries.Sync(notes->libraries);
@@ -72,7 +73,8 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   if (done.ok()) done = batches.Flush();
   if (!done.ok()) return done;
   counts.evicted = evictions.Poll(*destination, databases);
-  if (!options.accept_data_loss) RETURN_IF_ERROR(room.CheckOutcome(counts.copied, counts.evicted));
+  if (!options.accepted.Has(Loss::kEvictions))
+    RETURN_IF_ERROR(room.CheckOutcome(counts.copied, counts.evicted));
   destination->Refresh(/*probes=*/false).IgnoreError();
   counts.replica_warnings = AwaitReplicas(*destination, databases, {cluster.now, cluster.sleep});
   return counts;

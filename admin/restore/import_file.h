@@ -30,7 +30,7 @@ struct ImportedFile {
 // file and its fault, or are those of ClusterWriter. Without `replace`, the file's databases must
 // be empty in the cluster.
 // `keys` is 0 in the progress of the first pass.
-// Of `options`, only `replace`, `accept_data_loss` and `dry_run` apply.
+// Of `options`, only `replace`, `accepted` and `dry_run` apply.
 absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
                                         const ClusterWriter::Environment& cluster,
                                         const ImportOptions& options,

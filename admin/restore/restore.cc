@@ -301,6 +301,14 @@ absl::Status Restorer::WriteKeys(KeyBatches::GoOn go_on) {
   return status;
 }
 
+// A restore goes on without its event, which an older member cannot record.
+void AnnounceOverwriting(RestoreTarget& target) {
+  wire::AnnounceRestoreRequest request;
+  request.set_replace(true);
+  if (const absl::StatusOr<AdminClient*> admin = target.Admin(); admin.ok())
+    (*admin)->Call<wire::AnnounceRestoreReply>(request).IgnoreError();
+}
+
 void Restorer::CreateIndexes() {
   const IndexCopyOptions options{
       .replace = options_.replace, .dry_run = options_.dry_run, .may_keep = true};
@@ -322,6 +330,7 @@ void Restorer::CreateIndexes() {
 }
 
 absl::Status Restorer::Write(KeyBatches::GoOn go_on) {
+  if (options_.replace && target_.clustered()) AnnounceOverwriting(target_);
   absl::Status status = LoadLibraries(libraries_, options_.replace, target_);
   if (status.ok()) status = CreateDatabases(databases_, namespaces_, target_);
   if (status.ok()) status = DeliverModuleRecords(module_records_, Part::kBeforeKeys, target_);

@@ -7,6 +7,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "admin/rpc/config_edits.h"
 #include "admin/rpc/wire_names.h"
 #include "admin/session/advice.h"
@@ -72,8 +73,11 @@ absl::Status ApplyToCluster(const backup::ClusterRecord& changes, AdminClient& a
     for (const std::string& rule : RulesFromScratch(rules)) edit.add_words(rule);
   }
   const auto reply = admin.Call<wire::ChangeConfigReply>(request);
-  if (reply.ok()) std::ranges::move(Shortfalls(*reply), std::back_inserter(*warnings));
-  return reply.status();
+  if (!reply.ok()) return reply.status();
+  std::ranges::move(Shortfalls(*reply), std::back_inserter(*warnings));
+  for (const std::string& warning : reply->warnings())
+    warnings->emplace_back(absl::StripPrefix(warning, "warning: "));
+  return absl::OkStatus();
 }
 
 absl::Status ApplyToServer(const backup::ClusterRecord& changes,

@@ -7,7 +7,16 @@ cc_grpc_library(
     name = "admin_proto",
     srcs = ["admin.proto"],
     services = None,
-    deps = [":shared_proto"],
+    deps = [
+        ":peer_proto",
+        ":shared_proto",
+    ],
+)
+
+cc_grpc_library(
+    name = "peer_proto",
+    srcs = ["peer.proto"],
+    services = None,
 )
 
 cc_grpc_library(
@@ -25,6 +34,7 @@ cc_folder(
         "//admin/operations",
         "//admin/view",
         "//gossip/bus",
+        "//node/threads",
         "//slots",
         "@absl",
         "@grpc",

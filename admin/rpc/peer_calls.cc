@@ -6,14 +6,16 @@
 #include "admin/rpc/admin.pb.h"
 #include "admin/rpc/client.h"
 #include "admin/rpc/wire_enums.h"
+#include "node/threads/in_parallel.h"
 #include "slots/base/host_port.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
 
-// A survey waits for its slowest seed, and a seed's machine may be gone.
-constexpr absl::Duration kStandingTimeout = absl::Seconds(2);
+// A survey waits for its slowest node, whose machine may be gone.
+constexpr absl::Duration kSurveyTimeout = absl::Seconds(2);
+constexpr size_t kAskedAtOnce = 32;  // Each needs a thread and a connection.
 
 absl::StatusOr<std::unique_ptr<AdminClient>> Dial(bus::Authenticator& auth, const std::string& ip,
                                                   uint16_t bus_port, absl::Duration timeout) {
@@ -23,8 +25,9 @@ absl::StatusOr<std::unique_ptr<AdminClient>> Dial(bus::Authenticator& auth, cons
 // Stores the boot id of the answering process in *boot, unless `boot` is null.
 template <typename Reply>
 absl::StatusOr<Reply> Ask(bus::Authenticator& auth, const slots::NodeInfo& member,
-                          const AdminClient::Message& request, slots::BootId* boot = nullptr) {
-  const auto client = Dial(auth, member.ip, member.bus_port, kPeerCallTimeout);
+                          const AdminClient::Message& request, slots::BootId* boot = nullptr,
+                          absl::Duration timeout = kPeerCallTimeout) {
+  const auto client = Dial(auth, member.ip, member.bus_port, timeout);
   if (!client.ok()) return client.status();
   ASSIGN_OR_RETURN(Reply reply, (*client)->Call<Reply>(request));
   const bus::Sender answerer = (*client)->answerer();
@@ -32,6 +35,14 @@ absl::StatusOr<Reply> Ask(bus::Authenticator& auth, const slots::NodeInfo& membe
     return absl::UnavailableError("another node has taken the address of " + member.id.ToHex());
   if (boot != nullptr) *boot = answerer.boot;
   return reply;
+}
+
+OwnCopy CopyIn(const wire::HoldingsReply::Copy& copy) {
+  const bool is_known = copy.state() <= static_cast<uint32_t>(CopyState::kCurrent);
+  return {.shard = slots::ShardId::FromHex(copy.shard()).value_or(slots::ShardId()),
+          .state = is_known ? static_cast<CopyState>(copy.state()) : CopyState::kOutdated,
+          .offset = copy.offset(),
+          .has_all_writes = copy.has_all_writes()};
 }
 
 }  // namespace
@@ -49,7 +60,30 @@ absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::Node
                   .unowned_slots = *unowned,
                   .backup_pending = reply->backup_pending(),
                   .stranded_slots = *stranded,
-                  .boot = boot};
+                  .boot = boot,
+                  .copy = reply->has_copy() ? std::optional(CopyIn(reply->copy())) : std::nullopt};
+}
+
+absl::Status AskToDiscardFormerCopy(bus::Authenticator& auth, const slots::NodeInfo& member) {
+  wire::DiscardFormerCopyRequest request;
+  request.set_node(member.id.ToHex());
+  return Ask<wire::DiscardFormerCopyReply>(auth, member, request).status();
+}
+
+std::vector<RunningChange> AskRunningChanges(bus::Authenticator& auth, const ClusterView& view) {
+  std::vector<slots::NodeInfo> asked = view.map->data().nodes;
+  std::erase_if(asked, [&](const slots::NodeInfo& member) {
+    return member.id == view.myself || view.StateOf(member.id).health == NodeHealth::kFailed;
+  });
+  std::vector<RunningChange> changes(asked.size());
+  const auto ask = [&](size_t i) {
+    const auto reply = Ask<wire::RunningChangeReply>(auth, asked[i], wire::RunningChangeRequest(),
+                                                     /*boot=*/nullptr, kSurveyTimeout);
+    if (reply.ok()) changes[i] = {asked[i].id, reply->description(), reply->has_begun()};
+  };
+  node::InParallel(asked.size(), ask, kAskedAtOnce);
+  std::erase_if(changes, [](const RunningChange& change) { return change.description.empty(); });
+  return changes;
 }
 
 absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeInfo& member) {
@@ -61,7 +95,8 @@ absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeIn
                   .counted_bytes = reply->counted_bytes(),
                   .backlog_room_bytes = reply->backlog_room_bytes(),
                   .limit = {reply->limit().maxmemory(), reply->limit().policy()},
-                  .own_limit = {reply->own_limit().maxmemory(), reply->own_limit().policy()}};
+                  .own_limit = {reply->own_limit().maxmemory(), reply->own_limit().policy()},
+                  .evicted_keys = reply->evicted_keys()};
   for (const wire::DatabaseSize& database : reply->databases()) {
     if (!slots::IsWholeSlot(static_cast<int>(database.slot()))) {
       return absl::DataLossError("its answer names invalid slots");
@@ -83,7 +118,7 @@ absl::StatusOr<MoveTotals> AskMoveTotals(bus::Authenticator& auth, const slots::
 
 absl::StatusOr<Standing> AskStanding(bus::Authenticator& auth, const std::string& ip,
                                      uint16_t bus_port) {
-  const auto client = Dial(auth, ip, bus_port, kStandingTimeout);
+  const auto client = Dial(auth, ip, bus_port, kSurveyTimeout);
   if (!client.ok()) return client.status();
   const auto reply = (*client)->Call<wire::StandingReply>(wire::StandingRequest());
   if (!reply.ok()) return reply.status();
@@ -100,7 +135,7 @@ absl::StatusOr<Standing> AskStanding(bus::Authenticator& auth, const std::string
 
 absl::StatusOr<bool> AskHasOnlySharedPassword(bus::Authenticator& auth, const std::string& ip,
                                               uint16_t bus_port) {
-  ASSIGN_OR_RETURN(const auto client, Dial(auth, ip, bus_port, kStandingTimeout));
+  ASSIGN_OR_RETURN(const auto client, Dial(auth, ip, bus_port, kSurveyTimeout));
   ASSIGN_OR_RETURN(const auto reply, client->Call<wire::ConfigReply>(wire::ConfigRequest()));
   return reply.has_only_shared_password();
 }

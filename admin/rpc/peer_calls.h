@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
@@ -20,6 +21,9 @@ namespace slotmesh::admin {
 inline constexpr absl::Duration kPeerCallTimeout = absl::Seconds(5);
 
 absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::NodeInfo& member);
+absl::Status AskToDiscardFormerCopy(bus::Authenticator& auth, const slots::NodeInfo& member);
+// ClusterControl::ChangesOfOthers for the member that has this view.
+std::vector<RunningChange> AskRunningChanges(bus::Authenticator& auth, const ClusterView& view);
 absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeInfo& member);
 absl::StatusOr<MoveTotals> AskMoveTotals(bus::Authenticator& auth, const slots::NodeInfo& member,
                                          const std::string& id);

@@ -225,6 +225,7 @@ wire::SizesReply ToWire(const DataSizes& sizes) {
   reply.set_hash_slot_expiring_keys(sizes.hash_slot_expiring_keys);
   reply.set_counted_bytes(sizes.counted_bytes);
   reply.set_backlog_room_bytes(sizes.backlog_room_bytes);
+  reply.set_evicted_keys(sizes.evicted_keys);
   reply.mutable_limit()->set_maxmemory(sizes.limit.maxmemory);
   reply.mutable_limit()->set_policy(sizes.limit.policy);
   reply.mutable_own_limit()->set_maxmemory(sizes.own_limit.maxmemory);

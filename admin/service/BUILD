@@ -1,5 +1,5 @@
 # The Admin service that each member offers on its bus and its client port.
-load("//bazel:folder.bzl", "cc_folder", "cc_tests")
+load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
 load("//bazel:optimisation.bzl", "COLD")
 
 cc_folder(
@@ -20,7 +20,15 @@ cc_folder(
     ],
 )
 
+cc_testing(
+    name = "testing",
+    deps = [":service"],
+)
+
 cc_tests(
     name = "unit_tests",
-    deps = [":service"],
+    deps = [
+        ":service",
+        "//admin/view:testing",
+    ],
 )

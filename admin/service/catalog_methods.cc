@@ -8,6 +8,7 @@
 #include "admin/operations/database_catalog.h"
 #include "admin/operations/eviction_guard.h"
 #include "admin/operations/rotate_secret.h"
+#include "admin/operations/write_minimum.h"
 #include "admin/rpc/admin.pb.h"
 #include "admin/rpc/wire.h"
 #include "admin/rpc/wire_config.h"
@@ -25,9 +26,14 @@ constexpr absl::Duration kLibrariesTimeout = absl::Seconds(30);
 // An RPC without a stream returns the reports of an EvictionGuard in its reply.
 template <typename Request, typename Reply>
 OperationEnvironment WarningInReply(const RunningCall& call, const Request& request, Reply* reply) {
-  return call.ForOperations(OnEvictionsOf(request), [reply](const ProgressReport& report) {
+  return call.ForOperations(ConsentOf(request), [reply](const ProgressReport& report) {
     reply->add_warnings(report.text);
   });
+}
+
+bool IsLone(const RunningCall& call) {
+  const absl::StatusOr<ClusterView> view = call.View();
+  return view.ok() && view->map->data().nodes.size() <= 1 && view->map->assigned_slots() == 0;
 }
 
 absl::Status FillDatabase(const RunningCall& call, const slots::DatabaseName& name,
@@ -76,12 +82,14 @@ absl::Status OnLoadLibrary(RunningCall& call, const wire::LoadLibraryRequest& re
   ASSIGN_OR_RETURN(
       *reply->mutable_name(),
       call.control().LoadLibrary(request.text(), request.replace(), kLibrariesTimeout));
+  reply->set_lone(IsLone(call));
   call.arguments.insert(0, " name=" + PrintableText(reply->name()));
   return absl::OkStatus();
 }
 
 absl::Status OnDeleteLibrary(RunningCall& call, const wire::DeleteLibraryRequest& request,
-                             wire::DeleteLibraryReply*) {
+                             wire::DeleteLibraryReply* reply) {
+  reply->set_lone(IsLone(call));
   return call.control().DeleteLibrary(request.name(), kLibrariesTimeout);
 }
 
@@ -91,11 +99,15 @@ absl::Status OnChangeConfig(RunningCall& call, const wire::ChangeConfigRequest& 
   ASSIGN_OR_RETURN(auto edits, FromWire(request));
   RETURN_IF_ERROR(
       EvictionGuard(call.control(), WarningInReply(call, request, reply)).CheckEdits(edits));
+  ASSIGN_OR_RETURN(const ClusterView view, call.control().View());
+  for (const std::string& warning : WarningsOfWriteMinimum(view, edits))
+    reply->add_warnings(warning);
   const auto cause = call.Explain(CauseScope::kConfig);
   call.audited = true;
   ASSIGN_OR_RETURN(const node::SharedOutcome outcome, config->Change(std::move(edits)));
   reply->MergeFrom(ToWire(outcome));
   reply->set_bus_is_exposed(config->IsBusExposed());
+  reply->set_lone(IsLone(call));
   return absl::OkStatus();
 }
 
@@ -127,7 +139,14 @@ absl::Status OnRotateSecret(RunningCall& call, const wire::RotateSecretRequest& 
   const auto cause = call.Explain(CauseScope::kConfig);
   call.audited = true;
   reply->set_bus_is_exposed(config->IsBusExposed());
+  reply->set_lone(IsLone(call));
   return RotateSecret(*config, request.secret(), request.keep_old());
+}
+
+// The service records each successful change as an event.
+absl::Status OnAnnounceRestore(RunningCall&, const wire::AnnounceRestoreRequest&,
+                               wire::AnnounceRestoreReply*) {
+  return absl::OkStatus();
 }
 
 constexpr AdminMethod kCatalogMethods[] = {
@@ -141,6 +160,7 @@ constexpr AdminMethod kCatalogMethods[] = {
     {"ChangeConfig", "", Typed<OnChangeConfig>, "users or config", RightsForEdits},
     {"RequireModule", "module|load", Typed<OnRequireModule>, "modules require"},
     {"RotateSecret", kAdministratorRights, Typed<OnRotateSecret>, "secret rotate"},
+    {"AnnounceRestore", "restore", Typed<OnAnnounceRestore>, "restore"},
 };
 
 }  // namespace

@@ -34,7 +34,7 @@ absl::Status OnDryRun(RunningCall& call, const wire::DryRunRequest& request) {
   });
   options.config = rehearsal.config.get();
   ServiceState state{
-      .control = *rehearsal.control, .options = options, .changing = call.state.changing.load()};
+      .control = *rehearsal.control, .options = options, .layout = call.state.layout};
 
   wire::Progress last;
   AdminCaller caller = call.caller;

@@ -5,6 +5,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "admin/declared/declaration.h"
+#include "admin/operations/accept_empty.h"
 #include "admin/operations/operations.h"
 #include "admin/operations/recover_quorum.h"
 #include "admin/rpc/admin.pb.h"
@@ -51,7 +52,7 @@ absl::Status CheckIsSelf(const RunningCall& call, const std::string& id) {
 }
 
 // Runs a change in several steps, and streams its progress. `detail` ends the cause of its events.
-absl::Status RunSteps(RunningCall& call, OnEvictions on_evictions,
+absl::Status RunSteps(RunningCall& call, Losses accepted,
                       absl::FunctionRef<absl::Status(Operations&)> change, CauseScope scope,
                       std::string_view detail = {}) {
   const auto cause = call.Explain(scope, detail);
@@ -61,23 +62,22 @@ absl::Status RunSteps(RunningCall& call, OnEvictions on_evictions,
     wire::Progress progress = ToWire(report, *(view.ok() ? view->map : slots::SlotMap::Empty()));
     if (!call.Send(&progress)) gone = true;
   };
-  OperationEnvironment environment = call.ForOperations(on_evictions, send);
+  OperationEnvironment environment = call.ForOperations(accepted, send);
   environment.cancelled = [&] { return gone || call.IsCancelled(); };
   Operations operations(call.control(), environment);
   return change(operations);
 }
 
-// Runs a change of the layout. A member runs one at a time, because their plans would conflict.
-absl::Status Operate(RunningCall& call, OnEvictions on_evictions,
+// Runs a change of the layout. The cluster runs one at a time, because their plans would conflict.
+absl::Status Operate(RunningCall& call, Losses accepted,
                      absl::FunctionRef<absl::Status(Operations&)> change,
                      std::string_view detail = {}) {
-  if (call.state.changing.exchange(true)) {
-    return absl::FailedPreconditionError(
-        "this node is already changing the cluster for somebody: wait until that is done "
-        "(slotmesh watch)");
-  }
-  absl::Status status = RunSteps(call, on_evictions, change, CauseScope::kLayout, detail);
-  call.state.changing = false;
+  LayoutClaim& claim = *call.state.layout;
+  RETURN_IF_ERROR(call.dry_run
+                      ? claim.CheckFree(call.control())
+                      : claim.Acquire(call.control(), call.Describe(), call.state.options.sleep));
+  absl::Status status = RunSteps(call, accepted, change, CauseScope::kLayout, detail);
+  if (!call.dry_run) claim.Release();
   return status;
 }
 
@@ -89,7 +89,7 @@ absl::Status AwaitAllMembers(RunningCall& call) {
 
 absl::Status OnForm(RunningCall& call, const wire::FormRequest& request) {
   ASSIGN_OR_RETURN(const std::vector<NodeAddress> others, ReadAddresses(request.others()));
-  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
+  return Operate(call, ConsentOf(request), [&](Operations& operations) {
     RETURN_IF_ERROR(operations.Form(others, static_cast<int>(request.replicas())));
     // The members of a large cluster get the slots at once, but later maps only after a pause
     // (slots/ledger/pull_pacer.h). The tool waits for the slots instead.
@@ -99,8 +99,8 @@ absl::Status OnForm(RunningCall& call, const wire::FormRequest& request) {
 
 absl::Status OnAddNode(RunningCall& call, const wire::AddNodeRequest& request) {
   ASSIGN_OR_RETURN(const NodeAddress node, ReadAddress(request.node()));
-  return Operate(call, OnEvictions::kIgnore, [&](Operations& operations) {
-    RETURN_IF_ERROR(operations.AddNode(node, request.replica_of(), request.accept_data_loss()));
+  return Operate(call, ConsentOf(request), [&](Operations& operations) {
+    RETURN_IF_ERROR(operations.AddNode(node, request.replica_of()));
     return AwaitAllMembers(call);
   });
 }
@@ -109,27 +109,33 @@ absl::Status OnAddNodes(RunningCall& call, const wire::AddNodesRequest& request)
   ASSIGN_OR_RETURN(const std::vector<NodeAddress> nodes, ReadAddresses(request.nodes()));
   std::optional<size_t> replicas;
   if (request.has_replicas()) replicas = request.replicas();
-  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
+  return Operate(call, ConsentOf(request), [&](Operations& operations) {
     RETURN_IF_ERROR(operations.AddNodes(nodes, replicas));
     return AwaitAllMembers(call);
   });
 }
 
 absl::Status OnRemoveNode(RunningCall& call, const wire::RemoveNodeRequest& request) {
-  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
-    return operations.RemoveNode(request.node(), request.accept_data_loss());
-  });
+  const auto remove = [&](Operations& operations) {
+    return operations.RemoveNode(request.node(), request.expected_role());
+  };
+  ASSIGN_OR_RETURN(const ClusterView view, call.control().View());
+  ASSIGN_OR_RETURN(const slots::NodeInfo member, FindMember(*view.map, request.node()));
+  // The removal of a failed member is a recovery, for which the running change may be waiting.
+  if (view.StateOf(member.id).health == NodeHealth::kFailed)
+    return RunSteps(call, ConsentOf(request), remove, CauseScope::kLayout);
+  return Operate(call, ConsentOf(request), remove);
 }
 
 absl::Status OnDrain(RunningCall& call, const wire::DrainRequest& request) {
-  return Operate(call, OnEvictionsOf(request),
+  return Operate(call, ConsentOf(request),
                  [&](Operations& operations) { return operations.Drain(request.node()); });
 }
 
 absl::Status OnReshard(RunningCall& call, const wire::ReshardRequest& request) {
   call.dry_run |= request.dry_run();
   const int slots = static_cast<int>(std::min<uint32_t>(request.slots(), slots::kSlotCount + 1));
-  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
+  return Operate(call, ConsentOf(request), [&](Operations& operations) {
     return operations.Reshard(request.to(), slots, {request.from().begin(), request.from().end()},
                               request.dry_run());
   });
@@ -138,13 +144,13 @@ absl::Status OnReshard(RunningCall& call, const wire::ReshardRequest& request) {
 absl::Status OnMoveSlots(RunningCall& call, const wire::MoveSlotsRequest& request) {
   const slots::SlotSet named = slots::SlotSet::Parse(request.slots()).value_or(slots::SlotSet());
   if (named.empty()) return absl::InvalidArgumentError("the request has no valid list of slots");
-  return Operate(call, OnEvictionsOf(request),
+  return Operate(call, ConsentOf(request),
                  [&](Operations& operations) { return operations.MoveSlots(request.to(), named); });
 }
 
 absl::Status OnRebalance(RunningCall& call, const wire::RebalanceRequest& request) {
   call.dry_run |= request.dry_run();
-  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
+  return Operate(call, ConsentOf(request), [&](Operations& operations) {
     return operations.Rebalance(ReadWeights(request), request.threshold_percent(),
                                 request.dry_run());
   });
@@ -161,7 +167,7 @@ absl::Status OnRebalanceByLoad(RunningCall& call, const wire::RebalanceByLoadReq
         {by_cpu ? LoadMetric::kCpu : LoadMetric::kMemory, percent, percent / 2},
         request.options().dry_run());
   };
-  return Operate(call, OnEvictionsOf(request.options()), rebalance,
+  return Operate(call, ConsentOf(request.options()), rebalance,
                  by_cpu ? " --by cpu" : " --by memory");
 }
 
@@ -170,21 +176,21 @@ absl::Status OnRebalanceRoles(RunningCall& call, const wire::RebalanceRolesReque
   const auto rebalance = [&](Operations& operations) {
     return operations.RebalanceRoles(request.allow_fewer_copies());
   };
-  return Operate(call, OnEvictionsOf(request), rebalance, " --roles");
+  return Operate(call, ConsentOf(request), rebalance, " --roles");
 }
 
 absl::Status OnMoveDatabase(RunningCall& call, const wire::MoveDatabaseRequest& request) {
-  return Operate(call, OnEvictionsOf(request), [&](Operations& operations) {
+  return Operate(call, ConsentOf(request), [&](Operations& operations) {
     return operations.MoveDatabase(FromWire(request.name()), request.to());
   });
 }
 
 absl::Status OnFailover(RunningCall& call, const wire::FailoverRequest& request) {
   const auto fail_over = [&](Operations& operations) {
-    return operations.Failover(request.force(), request.accept_data_loss());
+    return operations.Failover(request.force());
   };
   // A primary that must stop cannot wait for a reshard that its replica happens to coordinate.
-  return RunSteps(call, OnEvictionsOf(request), fail_over, CauseScope::kFailover);
+  return RunSteps(call, ConsentOf(request), fail_over, CauseScope::kFailover);
 }
 
 absl::Status OnFailoverState(RunningCall& call, const wire::FailoverStateRequest&,
@@ -213,12 +219,11 @@ absl::Status OnTakeOver(RunningCall& call, const wire::TakeOverRequest& request,
   RETURN_IF_ERROR(CheckIsSelf(call, request.node()));
   const auto cause = call.control().Explain(
       CauseScope::kFailover, request.cause().empty() ? kDeclaredCause : request.cause(), {});
-  OperationEnvironment environment =
-      call.ForOperations(OnEvictions::kIgnore, [](const ProgressReport&) {});
+  OperationEnvironment environment = call.ForOperations(std::nullopt, [](const ProgressReport&) {});
   // The wait for a steady leader may outlast the caller's deadline.
   environment.cancelled = [&call] { return call.state.stopping.load(); };
   Operations operations(call.control(), environment);
-  return operations.Failover(/*force=*/false, /*accept_data_loss=*/false);
+  return operations.Failover(/*force=*/false);
 }
 
 absl::Status OnDetach(RunningCall& call, const wire::DetachRequest& request, wire::DetachReply*) {
@@ -234,18 +239,26 @@ absl::Status OnScaleDown(RunningCall& call, const wire::ScaleDownRequest& reques
   return absl::OkStatus();
 }
 
+absl::Status OnDiscardFormerCopy(RunningCall& call, const wire::DiscardFormerCopyRequest& request,
+                                 wire::DiscardFormerCopyReply*) {
+  RETURN_IF_ERROR(CheckIsSelf(call, request.node()));
+  return call.control().DiscardFormerCopy(slots::NodeId());
+}
+
 absl::Status OnAcceptEmpty(RunningCall& call, const wire::AcceptEmptyRequest& request,
                            wire::AcceptEmptyReply* reply) {
-  ASSIGN_OR_RETURN(const slots::NodeId successor,
-                   call.control().AcceptEmpty(request.accept_data_loss(), kStepTimeout));
-  if (!successor.is_zero()) reply->set_successor(successor.ToHex());
+  ASSIGN_OR_RETURN(const AcceptedEmpty outcome,
+                   AcceptEmpty(call.control(), call.ForOperations(ConsentOf(request),
+                                                                  [](const ProgressReport&) {})));
+  if (!outcome.successor.is_zero()) reply->set_successor(outcome.successor.ToHex());
+  reply->set_lacked_nothing(outcome.lacked_nothing);
   return absl::OkStatus();
 }
 
 absl::Status OnRecoverQuorum(RunningCall& call, const wire::RecoverQuorumRequest&,
                              wire::RecoverQuorumReply*) {
-  return RecoverQuorumForAll(
-      call.control(), call.ForOperations(OnEvictions::kIgnore, [](const ProgressReport&) {}));
+  return RecoverQuorumForAll(call.control(),
+                             call.ForOperations(std::nullopt, [](const ProgressReport&) {}));
 }
 
 absl::Status OnRestart(RunningCall& call, const wire::RestartRequest&, wire::RestartReply*) {
@@ -271,11 +284,12 @@ absl::Status OnAnnounceStop(RunningCall& call, const wire::AnnounceStopRequest& 
 absl::Status OnExcuseReplica(RunningCall& call, const wire::ExcuseReplicaRequest& request,
                              wire::ExcuseReplicaReply*) {
   const slots::NodeId replica = slots::NodeId::FromHex(request.node()).value_or(slots::NodeId());
+  if (request.withdraw()) return call.control().WithdrawExcuse(replica);
   ASSIGN_OR_RETURN(const bool leaves, call.control().ExcuseReplica(replica));
   const auto is_done = [&](const ClusterView& view) {
     return !leaves || !view.StateOf(replica).in_sync;
   };
-  return AwaitView(call.control(), call.ForOperations(OnEvictions::kIgnore, [](const auto&) {}),
+  return AwaitView(call.control(), call.ForOperations(std::nullopt, [](const auto&) {}),
                    "the change of the in-sync set", is_done, kStepTimeout);
 }
 
@@ -316,9 +330,10 @@ constexpr AdminMethod kMemberMethods[] = {
     {"AnnounceStop", "shutdown", Typed<OnAnnounceStop>},
     {"ExcuseReplica", "shutdown", Typed<OnExcuseReplica>},
     {"Unblock", kAdministratorRights, Typed<OnUnblock>, "unblock"},
-    // These three are steps of a declared size or of another change, which their events name.
+    // These four are steps of a declared size or of another change, which their events name.
     {"TakeOver", kAdministratorRights, Typed<OnTakeOver>},
     {"Detach", kAdministratorRights, Typed<OnDetach>},
+    {"DiscardFormerCopy", kAdministratorRights, Typed<OnDiscardFormerCopy>},
     {"ScaleDown", kAdministratorRights, Typed<OnScaleDown>},
 };
 

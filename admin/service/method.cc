@@ -44,12 +44,13 @@ bool RunningCall::Send(google::protobuf::Message* reply) {
 }
 
 OperationEnvironment RunningCall::ForOperations(
-    OnEvictions on_evictions, std::function<void(const ProgressReport&)> report) const {
+    std::optional<Losses> accepted, std::function<void(const ProgressReport&)> report) const {
   return {.now = state.options.now,
           .sleep = state.options.sleep,
           .cancelled = [this] { return IsCancelled(); },
           .report = std::move(report),
-          .on_evictions = on_evictions,
+          .accepted = accepted.value_or(Losses()),
+          .forecasts_evictions = accepted.has_value(),
           .rehearses = dry_run};
 }
 
@@ -67,6 +68,12 @@ absl::StatusOr<ClusterView> RunningCall::View() const {
 std::shared_ptr<const void> RunningCall::Explain(CauseScope scope, std::string_view detail) const {
   if (dry_run) return nullptr;
   return control().Explain(scope, StrCat(CauseOfCall(*this), detail), caller.actor);
+}
+
+std::string RunningCall::Describe() const {
+  const Actor& actor = caller.actor;
+  return StrCat(CauseOfCall(*this), arguments, actor.user.empty() ? "" : ", by " + actor.user,
+                actor.address.empty() ? "" : ", from " + actor.address);
 }
 
 void RunningCall::Audit(std::string_view remark) {

@@ -7,12 +7,15 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
 #include "admin/operations/operation.h"
+#include "admin/rpc/consent.h"
+#include "admin/service/layout_claim.h"
 #include "admin/service/planned_stop.h"
 #include "admin/service/service.h"
 #include "google/protobuf/message.h"
@@ -29,7 +32,7 @@ struct ServiceState {
   const AdminServiceOptions options;
   PlannedStop planned_stop = {};
   std::atomic<bool> stopping = false;
-  std::atomic<bool> changing = false;
+  std::shared_ptr<LayoutClaim> layout = std::make_shared<LayoutClaim>();  // A dry run shares it.
 };
 
 struct RunningCall;
@@ -56,13 +59,16 @@ struct RunningCall {
   // Returns false if the caller has gone.
   bool Send(google::protobuf::Message* reply);
   // Makes operations use this call's clock, and end with it.
-  OperationEnvironment ForOperations(OnEvictions on_evictions,
+  // `accepted` is absent for a step that no operator has asked for.
+  OperationEnvironment ForOperations(std::optional<Losses> accepted,
                                      std::function<void(const ProgressReport&)> report) const;
   // Parses the request, and notes its arguments for Audit().
   absl::Status Parse(const std::string& bytes, google::protobuf::Message* request);
 
   // While the result lives, the events in `scope` name this call as their cause.
   std::shared_ptr<const void> Explain(CauseScope scope, std::string_view detail = {}) const;
+  // The command, its arguments and its caller, for another operator.
+  std::string Describe() const;
   // Records a change as an event, once. `remark` ends its text.
   void Audit(std::string_view remark = {});
 
@@ -74,11 +80,6 @@ struct RunningCall {
   bool has_replied = false;
   std::string arguments = {};  // Each begins with a space.
 };
-
-template <typename Request>
-OnEvictions OnEvictionsOf(const Request& request) {
-  return request.refuse_evictions() ? OnEvictions::kRefuse : OnEvictions::kWarn;
-}
 
 template <typename Request, typename Reply>
 absl::Status RunHandler(absl::Status (*handler)(RunningCall&, const Request&, Reply*),

@@ -65,6 +65,22 @@ absl::Status OnHoldings(RunningCall& call, const wire::HoldingsRequest&,
   reply->set_unowned_slots(holdings.unowned_slots.ToString());
   reply->set_backup_pending(holdings.backup_pending);
   reply->set_stranded_slots(holdings.stranded_slots.ToString());
+  if (holdings.copy.has_value()) {
+    wire::HoldingsReply::Copy* const copy = reply->mutable_copy();
+    copy->set_shard(holdings.copy->shard.ToHex());
+    copy->set_state(static_cast<uint32_t>(holdings.copy->state));
+    copy->set_offset(holdings.copy->offset);
+    copy->set_has_all_writes(holdings.copy->has_all_writes);
+  }
+  return absl::OkStatus();
+}
+
+// It does not wait for the engine, which may be busy with that very change.
+absl::Status OnRunningChange(RunningCall& call, const wire::RunningChangeRequest&,
+                             wire::RunningChangeReply* reply) {
+  const RunningChange change = call.state.layout->own();
+  reply->set_description(change.description);
+  reply->set_has_begun(change.has_begun);
   return absl::OkStatus();
 }
 
@@ -127,6 +143,7 @@ constexpr AdminMethod kReadingMethods[] = {
     {"Check", kViewRights, Typed<OnCheck>},
     {"Standing", kViewRights, Typed<OnStanding>},
     {"Holdings", kViewRights, Typed<OnHoldings>},
+    {"RunningChange", kAdministratorRights, Typed<OnRunningChange>},
     {"MoveTotals", kViewRights, Typed<OnMoveTotals>},
     {"Sizes", kViewRights, Typed<OnSizes>},
     {"Settings", "config|get acl|users", Typed<OnSettings>},

@@ -10,6 +10,7 @@
 #include "admin/resp/fan_out.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
+#include "admin/view/info_fields.h"
 #include "admin/view/member_name.h"
 #include "slots/base/status_macros.h"
 
@@ -24,7 +25,8 @@ struct Candidate {
   HostPort address;
   std::string id;  // Not empty: the node at `address` must have this id.
   absl::Status answer = absl::UnknownError("");
-  bool timed_out = true;  // True until it has answered or refused.
+  bool timed_out = true;     // True until it has answered or refused.
+  bool is_outsider = false;  // It answers, but is in no cluster, or not in that of the profile.
 };
 
 absl::Status WithConnectAdvice(const absl::Status& status) {
@@ -53,14 +55,32 @@ absl::Status WithConnectAdvice(const absl::Status& status) {
                     "For a trial cluster on this machine, run: slotmesh dev up");
 }
 
-absl::Status CheckCandidate(const Candidate& candidate, const ConnectOptions& options) {
+// True if the node names another cluster than the profile. An older release names none, and
+// some users may not ask.
+bool IsInOtherCluster(RespClient& client, const ConnectOptions& options) {
+  if (options.cluster_id.empty()) return false;
+  const absl::StatusOr<node::ReplyValue> info = client.Ask({"CLUSTER", "INFO"});
+  if (!info.ok() || info->is_error()) return false;
+  const std::string id(InfoField(ParseInfoFields(info->text), "cluster_id"));
+  return !id.empty() && id != options.cluster_id;
+}
+
+absl::Status CheckCandidate(Candidate& candidate, const ConnectOptions& options) {
   const HostPort& address = candidate.address;
   ASSIGN_OR_RETURN(const OpenConnection open, ClientPorts(options));
   ASSIGN_OR_RETURN(RespClient client, open(address));
   const LayoutRights rights = candidate.id.empty() ? options.rights : LayoutRights::kOperator;
   ASSIGN_OR_RETURN(const Layout layout, ReadLayout(address, client, rights));
   if (!layout.clustered && !IsSinglePort(client)) return StandaloneError(address);
-  if (candidate.id.empty() || layout.self.id == candidate.id) return absl::OkStatus();
+  if (candidate.id.empty()) {
+    const bool is_lone = layout.IsLone();
+    candidate.is_outsider = is_lone || IsInOtherCluster(client, options);
+    if (!candidate.is_outsider) return absl::OkStatus();
+    return absl::FailedPreconditionError(
+        ToText(address) +
+        (is_lone ? " belongs to no cluster" : " belongs to another cluster than the profile"));
+  }
+  if (layout.self.id == candidate.id) return absl::OkStatus();
   return absl::FailedPreconditionError(absl::StrCat("member ", candidate.id, " was at ",
                                                     ToText(address), ", but node ", layout.self.id,
                                                     " answers there now (see: slotmesh check)"));
@@ -93,11 +113,31 @@ absl::Status NoneAnswers(const std::vector<Candidate>& candidates) {
   return WithConnectAdvice(WithCause(absl::UnavailableError(message), cause));
 }
 
+// Before a cluster is formed, all nodes are outsiders, and the first one has to do.
+absl::StatusOr<HostPort> WithoutMember(std::vector<Candidate> candidates,
+                                       const ConnectOptions& options) {
+  const auto outsider = std::ranges::find_if(candidates, &Candidate::is_outsider);
+  if (outsider == candidates.end()) return NoneAnswers(candidates);
+  const Candidate first = *outsider;
+  std::erase_if(candidates,
+                [](const Candidate& one) { return one.is_outsider || IsUnreachable(one.answer); });
+  // A node that refuses the login may be the member.
+  if (!candidates.empty()) return candidates[0].answer;
+  if (options.cluster_id.empty()) return first.address;
+  return WithAdvice(
+      absl::FailedPreconditionError(
+          absl::StrCat("no member of the profile's cluster answers, and ", first.answer.message())),
+      absl::StrCat("Start the members, or name a node with --node. If the cluster is gone for "
+                   "good, form it again with slotmesh create, or delete ",
+                   options.cluster_id_file, "."));
+}
+
 // Tries the first candidate briefly, then all briefly, then all with the full timeout.
 absl::StatusOr<HostPort> FirstAnswering(std::vector<Candidate> candidates,
                                         const ConnectOptions& options,
                                         const CliEnvironment& environment) {
-  if (candidates.size() == 1 && candidates[0].id.empty()) return candidates[0].address;
+  if (candidates.size() == 1 && candidates[0].id.empty() && options.cluster_id.empty())
+    return candidates[0].address;
   ConnectOptions brief = options;
   brief.timeout_seconds = std::min(options.timeout_seconds, kFirstTrySeconds);
   candidates[0] = Probe(candidates[0], brief, environment);
@@ -114,7 +154,7 @@ absl::StatusOr<HostPort> FirstAnswering(std::vector<Candidate> candidates,
     }
     return found->address;
   }
-  return NoneAnswers(candidates);
+  return WithoutMember(std::move(candidates), options);
 }
 
 std::vector<Candidate> AddressesIn(const std::string& list) {

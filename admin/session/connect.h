@@ -18,8 +18,9 @@ namespace slotmesh::admin {
 // Splits the value of --node or SLOTMESH_NODE at commas and white space.
 std::vector<std::string> SplitNodes(const std::string& list);
 
-// Returns the client address of the first member of --node that answers. Reports on standard error
-// if that is not the first of the list. Does not contact a single member that is named by address.
+// Returns the client address of the first member of --node that answers. It skips a node that is in
+// no cluster, or not in the profile's, and reports on standard error if it skips the first. Does
+// not contact a single address, unless the profile remembers its cluster.
 absl::StatusOr<HostPort> ChooseNode(const ConnectOptions& options,
                                     const CliEnvironment& environment);
 

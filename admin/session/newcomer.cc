@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "admin/resp/layout.h"
 #include "admin/view/info_fields.h"
+#include "admin/view/loss.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
@@ -21,6 +22,48 @@ bool IsAlone(const Newcomer& node) { return node.members.size() <= 1; }
 absl::Status CannotJoin(const Newcomer& node, absl::string_view why) {
   return absl::FailedPreconditionError(absl::StrCat(
       ToText(node.address), " holds ", Counted(node.keys + node.whole_database_keys, "key"), why));
+}
+
+// True if the node is in a formed cluster that has none of the members `ids`. A node that has just
+// been removed may still list its former cluster, and is about to leave it.
+bool IsInAnotherCluster(const Newcomer& node, const std::vector<std::string>& ids) {
+  return !IsAlone(node) && node.cluster_has_slots &&
+         std::ranges::find_first_of(node.members, ids) == node.members.end();
+}
+
+absl::Status InAnotherCluster(const Newcomer& node, absl::string_view remedy) {
+  return absl::FailedPreconditionError(absl::StrCat(ToText(node.address),
+                                                    " belongs to a formed cluster of ",
+                                                    node.members.size(), " nodes: ", remedy));
+}
+
+// A member that has just been removed needs a moment to learn that, and to drop its copy.
+absl::StatusOr<Newcomer> InspectAfterRemoval(const HostPort& address, const OpenConnection& open,
+                                             const std::vector<std::string>& known,
+                                             const std::function<void(absl::Duration)>& rest) {
+  for (absl::Duration waited;; waited += kInspectEvery) {
+    ASSIGN_OR_RETURN(Newcomer node, InspectNewcomer(address, open));
+    const bool lists_members =
+        std::ranges::find_first_of(node.members, known) != node.members.end();
+    const bool is_leaving = node.keys + node.whole_database_keys > 0 &&
+                            std::ranges::count(known, node.id) == 0 &&
+                            (lists_members || (IsAlone(node) && node.slots.empty()));
+    if (!is_leaving || waited >= kClaimWithin || rest == nullptr) return node;
+    rest(kInspectEvery);
+  }
+}
+
+// `earlier` are the founders before it.
+absl::Status CheckIsNewFounder(const Newcomer& node, const std::vector<Newcomer>& earlier) {
+  const auto same = std::ranges::find(earlier, node.id, &Newcomer::id);
+  if (same != earlier.end()) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        ToText(same->address), " and ", ToText(node.address), " are the same node: name it once"));
+  }
+  // The first node itself decides whether a run on its own cluster is a repetition.
+  if (earlier.empty() || !IsInAnotherCluster(node, {earlier.front().id})) return absl::OkStatus();
+  return InAnotherCluster(
+      node, "add the fresh nodes to it with slotmesh add-node, or name only fresh nodes");
 }
 
 absl::Status Empty(const Newcomer& node, const OpenConnection& open) {
@@ -46,19 +89,22 @@ absl::StatusOr<Newcomer> InspectNewcomer(const HostPort& address, const OpenConn
   ASSIGN_OR_RETURN(const Layout layout, ReadLayout(address, *client, LayoutRights::kOperator));
   Newcomer newcomer{.address = address, .id = layout.self.id, .slots = layout.self.slots};
   newcomer.members = layout.members;
+  newcomer.cluster_has_slots = !layout.PrimariesWithSlots().empty();
   const auto keyspace = client->Ask({"INFO", "keyspace"});
   if (!keyspace.ok()) return keyspace.status();
   if (!keyspace->is_error()) newcomer.keys = InfoKeys(ParseInfoFields(keyspace->text));
   const auto cluster_info = client->Ask({"CLUSTER", "INFO"});
   if (!cluster_info.ok()) return cluster_info.status();
+  const InfoFields fields = ParseInfoFields(cluster_info->text);
   // INFO keyspace leaves out whole databases.
-  newcomer.whole_database_keys =
-      InfoNumber(ParseInfoFields(cluster_info->text), "cluster_my_whole_database_keys");
+  newcomer.whole_database_keys = InfoNumber(fields, "cluster_my_whole_database_keys");
+  newcomer.shares_config = InfoNumber(fields, "cluster_shares_config") != 0;
   return newcomer;
 }
 
 absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnection& open,
                            const std::function<void(absl::Duration)>& rest) {
+  std::vector<Newcomer> founders;
   std::vector<Newcomer> with_keys;
   for (const HostPort& address : nodes) {
     absl::StatusOr<Newcomer> node = InspectNewcomer(address, open);
@@ -74,6 +120,8 @@ absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnect
       node = InspectNewcomer(address, open);
     }
     if (!node.ok()) return node.status();
+    RETURN_IF_ERROR(CheckIsNewFounder(*node, founders));
+    founders.push_back(*node);
     if (node->keys == 0 || !IsAlone(*node)) continue;
     for (const Newcomer& other : with_keys) {
       if (!other.slots.Intersects(node->slots)) continue;
@@ -89,12 +137,24 @@ absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnect
 }
 
 absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
-                         const std::vector<std::string>& known, bool accept_data_loss,
-                         uint64_t* keys_to_remove) {
-  const absl::StatusOr<Newcomer> newcomer = InspectNewcomer(node, open);
+                         const std::vector<std::string>& known, bool is_formed,
+                         bool accept_data_loss, uint64_t* keys_to_remove,
+                         const std::function<void(absl::Duration)>& rest) {
+  const absl::StatusOr<Newcomer> newcomer = InspectAfterRemoval(node, open, known, rest);
   if (!newcomer.ok()) return newcomer.status();
   const bool member = std::find(known.begin(), known.end(), newcomer->id) != known.end();
-  if (member || newcomer->keys + newcomer->whole_database_keys == 0) return absl::OkStatus();
+  if (member) return absl::OkStatus();
+  if (is_formed && IsAlone(*newcomer) && newcomer->shares_config) {
+    return absl::FailedPreconditionError(
+        absl::StrCat(ToText(node),
+                     " has shared users, settings, modules or indexes of its own, and a node joins "
+                     "without any. Run slotmesh config clear --node ",
+                     ToText(node), ", or start it again with an empty directory"));
+  }
+  if (newcomer->keys + newcomer->whole_database_keys == 0) {
+    if (!is_formed || !IsInAnotherCluster(*newcomer, known)) return absl::OkStatus();
+    return InAnotherCluster(*newcomer, "take it out of that one first (slotmesh remove-node)");
+  }
   if (!IsAlone(*newcomer)) {
     return CannotJoin(*newcomer, absl::StrCat(" of a cluster of ", newcomer->members.size(),
                                               " nodes: take it out of that one first (slotmesh "
@@ -111,7 +171,8 @@ absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
     return keys_to_remove != nullptr ? absl::OkStatus() : Empty(*newcomer, open);
   return CannotJoin(*newcomer,
                     ", and a node joins empty. To keep them, copy them into the cluster first "
-                    "(slotmesh import --replace); to remove them, add --accept-data-loss");
+                    "(slotmesh import --replace); to remove them, add " +
+                        ConsentTo(Loss::kNodeKeys));
 }
 
 }  // namespace slotmesh::admin

@@ -24,12 +24,16 @@ struct Newcomer {
   uint64_t keys = 0;                 // In ordinary databases; 0 if this user may not see them.
   uint64_t whole_database_keys = 0;
   slots::SlotSet slots;  // That it owns.
+  bool cluster_has_slots = false;
+  bool shares_config =
+      false;  // Its cluster has shared users or settings. False from an older release.
 };
 absl::StatusOr<Newcomer> InspectNewcomer(const HostPort& address, const OpenConnection& open);
 
 // Nodes that are to form a new cluster may bring keys, each in slots of its own.
 // FAILED_PRECONDITION if two have keys of one slot, or one has keys in slots that it does not own:
-// it gets kClaimWithin to claim them, which a node does after it has loaded its files.
+// it gets kClaimWithin to claim them, which a node does after it has loaded its files. Also if a
+// node is named twice, or is in a formed cluster without the first node.
 inline constexpr absl::Duration kClaimWithin = absl::Seconds(5);
 absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnection& open,
                            const std::function<void(absl::Duration)>& rest);
@@ -37,10 +41,12 @@ absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnect
 // A node that joins a cluster with owners for its slots has to be empty. Else FAILED_PRECONDITION
 // with the number of keys, or with `accept_data_loss` they are removed. Keys of whole databases
 // are never removed. `known`: ids of the cluster's members, of which it may be one already.
-// With `keys_to_remove`, it stores their number there instead of removing them.
+// With `keys_to_remove`, it stores their number there instead of removing them. Also refuses a node
+// that the ledger would never let join a formed cluster.
 absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
-                         const std::vector<std::string>& known, bool accept_data_loss,
-                         uint64_t* keys_to_remove);
+                         const std::vector<std::string>& known, bool is_formed,
+                         bool accept_data_loss, uint64_t* keys_to_remove,
+                         const std::function<void(absl::Duration)>& rest);
 
 }  // namespace slotmesh::admin
 

@@ -128,6 +128,14 @@ std::string ProfilePath(const std::string& name, const CliEnvironment& environme
   return ProfileFolder(environment) / (name + ".conf");
 }
 
+std::string ClusterIdPath(const std::string& name, const CliEnvironment& environment) {
+  return ProfileFolder(environment) / (name + ".cluster-id");
+}
+
+std::string ProfileInUse(const std::string& typed, const CliEnvironment& environment) {
+  return typed.empty() ? environment.getenv("SLOTMESH_PROFILE").value_or("") : typed;
+}
+
 absl::StatusOr<OptionValues> ReadProfile(const std::string& name,
                                          const CliEnvironment& environment) {
   if (name.empty()) return OptionValues();
@@ -150,11 +158,16 @@ absl::Status CompleteOptions(const std::string& profile, const CliEnvironment& e
   options->typed_profile = profile;
   options->sleep = environment.sleep;
   RETURN_IF_ERROR(ReadUrls(typed_nodes, options));
-  const absl::StatusOr<OptionValues> stored = ReadProfile(
-      profile.empty() ? environment.getenv("SLOTMESH_PROFILE").value_or("") : profile, environment);
+  const std::string name = ProfileInUse(profile, environment);
+  const absl::StatusOr<OptionValues> stored = ReadProfile(name, environment);
   if (!stored.ok()) return stored.status();
   std::array sources = {ReadVariables(environment), *stored};
   if (!profile.empty()) std::swap(sources[0], sources[1]);
+  const bool variable_names_node = profile.empty() && !SplitNodes(sources[0]["node"]).empty();
+  if (stored->contains("node") && !options->node_given && !variable_names_node) {
+    options->cluster_id_file = ClusterIdPath(name, environment);
+    options->cluster_id = ReadFirstLine(options->cluster_id_file).value_or("");
+  }
   std::string tls;
   for (OptionValues& source : sources) {
     if (tls.empty()) tls = source["tls"];

@@ -25,6 +25,10 @@ absl::StatusOr<OptionValues> ParseProfile(std::string_view text);
 
 std::vector<std::string> ProfileNames(const CliEnvironment& environment);
 std::string ProfilePath(const std::string& name, const CliEnvironment& environment);
+// The file beside the profile, in which `slotmesh create` notes the id of the cluster.
+std::string ClusterIdPath(const std::string& name, const CliEnvironment& environment);
+// The name of the profile in use: that of --profile, else of SLOTMESH_PROFILE. May be empty.
+std::string ProfileInUse(const std::string& typed, const CliEnvironment& environment);
 // Returns the values with absolute paths. An empty name has none.
 absl::StatusOr<OptionValues> ReadProfile(const std::string& name,
                                          const CliEnvironment& environment);

@@ -32,8 +32,12 @@ struct ConnectOptions {
   std::string tls_key_file;
   std::string tls_ca_file;
   std::string cluster_folder;  // From a profile that `slotmesh init` has written.
-  std::string typed_profile;   // From --profile.
-  bool tls = false;            // Clients, too, speak TLS with the node.
+  // The cluster that the profile remembers, and the file that says so. Empty if `node` is not the
+  // profile's. The id is also empty if the profile has formed no cluster.
+  std::string cluster_id;
+  std::string cluster_id_file;
+  std::string typed_profile;  // From --profile.
+  bool tls = false;           // Clients, too, speak TLS with the node.
   // ChooseNode() tests each of several addresses within the subcommand's own rights.
   LayoutRights rights = LayoutRights::kOperator;
   std::string subcommand;  // Such as "users set", for the events of its changes.

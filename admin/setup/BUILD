@@ -10,8 +10,21 @@ cc_grpc_library(
     services = None,
 )
 
+genrule(
+    name = "embed_alert_rules",
+    srcs = ["//admin/monitoring:alerts.yml"],
+    outs = ["alert_rules.cc"],
+    cmd = """{
+  echo '#include "admin/setup/alert_rules.h"'
+  printf 'const char* const slotmesh::admin::setup::kAlertRules = R"yaml('
+  cat $<
+  echo ')yaml";'
+} >$@""",
+)
+
 cc_folder(
     name = "setup",
+    generated = ["alert_rules.cc"],
     optimise = ONCE,
     deps = [
         ":setup_proto",

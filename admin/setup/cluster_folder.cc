@@ -1,7 +1,13 @@
 #include "admin/setup/cluster_folder.h"
 
+#include <algorithm>
+
 #include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
+#include "admin/setup/alert_rules.h"
 #include "admin/setup/certificates.h"
 #include "admin/setup/document.h"
 #include "node/resp/split_args.h"
@@ -10,6 +16,7 @@
 #include "slots/base/strings.h"
 #include "slots/base/text_file.h"
 #include "slots/base/text_lines.h"
+#include "slots/crc16.h"
 
 namespace slotmesh::admin::setup {
 namespace {
@@ -50,6 +57,29 @@ absl::Status TakePair(const std::string& stem, const std::string& ca, const std:
   if (fit.ok()) return absl::OkStatus();
   return absl::InvalidArgumentError(
       StrCat("cannot use ", stem, ".crt with its key and ca.crt: ", fit.message()));
+}
+
+// The first line of a generated file has the checksum of the rest, so that an edit shows.
+std::string WithChecksumLine(std::string_view text) {
+  return StrCat("# slotmesh init updates this file until you edit it. Checksum: ",
+                slots::Crc16(text), "-", text.size(), "\n", text);
+}
+
+absl::Status WriteUnlessEdited(const std::string& path, std::string_view text) {
+  std::error_code ignored;
+  if (std::filesystem::exists(path, ignored)) {
+    const std::string old = ReadSmallFile(path).value_or("");
+    if (old != WithChecksumLine(old.substr(old.find('\n') + 1))) return absl::OkStatus();
+  }
+  return WritePrivateFile(path, WithChecksumLine(text));
+}
+
+// True for an unedited prometheus.yml of version 0.2.0, which has the targets and no checksum.
+bool HasOnlyStaticTargets(absl::string_view text, const std::string& job) {
+  if (!absl::ConsumePrefix(&text, job + "    static_configs:\n      - targets:\n")) return false;
+  const std::vector<absl::string_view> lines = absl::StrSplit(text, '\n', absl::SkipEmpty());
+  return std::ranges::all_of(
+      lines, [](absl::string_view line) { return absl::StartsWith(line, "          - '"); });
 }
 
 }  // namespace
@@ -99,22 +129,33 @@ std::string ClusterFolder::ProfileText(const Inventory& inventory) const {
 }
 
 // The alerts report a node that has never answered only if its job's name contains "slotmesh".
-absl::StatusOr<std::string> ClusterFolder::WritePrometheusConfig(
+absl::StatusOr<std::string> ClusterFolder::WritePrometheusFiles(
     const Inventory& inventory, const std::vector<HostPort>& targets) const {
-  std::string text = absl::StrReplaceAll(R"(scrape_configs:
+  std::string listed = "# slotmesh init replaces this file.\n- targets:\n";
+  for (const HostPort& target : targets)
+    listed += StrCat("    - ", YamlQuoted(JoinHostPort(target.host, target.port)), "\n");
+  RETURN_IF_ERROR(WritePrivateFile(File("targets.yml"), listed));
+  RETURN_IF_ERROR(WriteUnlessEdited(File("alerts.yml"), kAlertRules));
+
+  const std::string job = absl::StrReplaceAll(R"(scrape_configs:
   - job_name: slotmesh-NAME
     scrape_interval: 15s
     scheme: https
     tls_config: {ca_file: ca.crt}
     basic_auth: {username: prometheus, password_file: prometheus.password}
-    static_configs:
-      - targets:
 )",
-                                         {{"NAME", inventory.cluster().name()}});
-  for (const HostPort& target : targets)
-    text += StrCat("          - ", YamlQuoted(JoinHostPort(target.host, target.port)), "\n");
-  RETURN_IF_ERROR(WritePrivateFile(File("prometheus.yml"), text));
-  return text;
+                                              {{"NAME", inventory.cluster().name()}});
+  const std::string path = File("prometheus.yml");
+  constexpr char kDiscovery[] = "    file_sd_configs: [{files: [targets.yml]}]\n";
+  std::error_code ignored;
+  if (HasOnlyStaticTargets(ReadSmallFile(path).value_or(""), job))
+    std::filesystem::remove(path, ignored);
+  RETURN_IF_ERROR(WriteUnlessEdited(path, StrCat("rule_files: [alerts.yml]\n", job, kDiscovery)));
+  if (absl::StrContains(ReadSmallFile(path).value_or(""), "targets.yml")) return "";
+  return StrCat(
+      path,
+      " was edited, and stays as it is. To follow the nodes, replace its static_configs by:\n",
+      kDiscovery);
 }
 
 absl::Status TakeMissingCertificates(const std::filesystem::path& folder, absl::Time now,

@@ -34,9 +34,10 @@ class ClusterFolder {
                      const std::string& ca_key) const;
 
   std::string ProfileText(const Inventory& inventory) const;
-  // Writes prometheus.yml for these HTTP ports, and returns its text.
-  absl::StatusOr<std::string> WritePrometheusConfig(const Inventory& inventory,
-                                                    const std::vector<HostPort>& targets) const;
+  // Writes targets.yml with these HTTP ports. Also writes prometheus.yml and alerts.yml, unless the
+  // operator has edited them. Returns lines for the operator, or an empty text.
+  absl::StatusOr<std::string> WritePrometheusFiles(const Inventory& inventory,
+                                                   const std::vector<HostPort>& targets) const;
 
  private:
   std::filesystem::path path_;

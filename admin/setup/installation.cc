@@ -7,6 +7,7 @@
 #include "admin/setup/inventory.h"
 #include "admin/setup/ports.h"
 #include "admin/view/byte_text.h"
+#include "admin/view/loss.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
@@ -65,7 +66,7 @@ absl::Status CheckShare(const Installation& current, const Installation& next,
           "each node's maxmemory would fall from ", HumanBytes(MemoryOfEachNode(current)), " to ",
           HumanBytes(share),
           ". After its next restart, a node with more data would evict keys or refuse writes")),
-      "Raise --memory, or add --accept-data-loss.");
+      StrCat("Raise --memory, or add ", ConsentTo(Loss::kEvictions), "."));
 }
 
 }  // namespace

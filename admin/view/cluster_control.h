@@ -29,14 +29,31 @@ inline constexpr absl::Duration kScaleDownLease = absl::Seconds(30);
 // How long a member that has recovered the quorum waits for the other survivors to follow.
 inline constexpr absl::Duration kSurvivorsTimeout = absl::Seconds(10);
 
+// A member's own, current account of its copy of its shard.
+struct OwnCopy {
+  slots::ShardId shard;
+  CopyState state = CopyState::kNone;
+  uint64_t offset = 0;
+  // It is the serving primary, or in the in-sync set of a synced shard.
+  bool has_all_writes = false;
+};
+
 // The data of one member.
 struct Holdings {
   uint64_t keys = 0;
   bool lost_on_restart = false;  // It has keys, and no file keeps them.
   slots::SlotSet unowned_slots;  // Slots without an owner of which it holds keys.
   bool backup_pending = false;   // It may have writes that the continuous backup has not stored.
-  slots::SlotSet stranded_slots = {};  // See ClusterView.
-  slots::BootId boot = 0;              // Of the process that has answered. 0: unknown.
+  slots::SlotSet stranded_slots = {};          // See ClusterView.
+  slots::BootId boot = 0;                      // Of the process that has answered. 0: unknown.
+  std::optional<OwnCopy> copy = std::nullopt;  // Absent from an older release.
+};
+
+// A change of the layout that a member runs for an operator.
+struct RunningChange {
+  slots::NodeId member;
+  std::string description;  // Who is doing what.
+  bool has_begun = false;   // False while the member still asks the others for theirs.
 };
 
 struct DatabaseSize {
@@ -57,6 +74,7 @@ struct DataSizes {
   uint64_t backlog_room_bytes = 0;      // By which writes would still grow the replication backlog.
   slots::DatabaseLimit limit = {};      // maxmemory and maxmemory-policy.
   slots::DatabaseLimit own_limit = {};  // The same without the cluster's shared settings.
+  uint64_t evicted_keys = 0;            // As in INFO.
 };
 
 // A member's own, current account of what matters to a change of primaries.
@@ -173,8 +191,13 @@ class ClusterControl {
   virtual absl::StatusOr<bool> ExcuseReplica(const slots::NodeId& /*replica*/) {
     return Unimplemented();
   }
+  virtual absl::Status WithdrawExcuse(const slots::NodeId& /*replica*/) { return Unimplemented(); }
+  // Lets that member discard the copy that it retains (SAFETY 61). Zero stands for this node.
+  virtual absl::Status DiscardFormerCopy(const slots::NodeId& /*node*/) { return Unimplemented(); }
+  // Asks all other members that have not failed. One that does not answer is left out.
+  virtual std::vector<RunningChange> ChangesOfOthers() { return {}; }
 
-  // The asked node, a replica, discards its copy and becomes a primary without slots.
+  // The asked node, a replica, becomes a primary without slots, and discards its copy.
   // FAILED_PRECONDITION if its shard has slots and its primary is down.
   virtual absl::Status Detach(absl::Duration /*timeout*/) { return Unimplemented(); }
   // These two ask any replica for its Detach(), and for a Failover() without force. The failover
@@ -194,7 +217,7 @@ class ClusterControl {
   // The asked node came up without the data of its slots (they are lost for good): it serves them
   // empty from now on (SAFETY 14). Harmless where nothing is missing. Without `accept_data_loss` a
   // live replica that holds keys takes over instead, and its id is returned; FAILED_PRECONDITION if
-  // only an operator may promote that replica.
+  // only an operator may promote that replica, or if a replica is absent.
   virtual absl::StatusOr<slots::NodeId> AcceptEmpty(bool accept_data_loss,
                                                     absl::Duration timeout) = 0;
 

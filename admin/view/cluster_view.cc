@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "slots/base/host_port.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 
@@ -25,6 +26,12 @@ std::string_view NameOf(NodeHealth health) {
 std::string_view NameOf(NodeRole role) {
   constexpr std::string_view kNames[] = {"none", "primary", "replica", "arbiter"};
   return kNames[static_cast<size_t>(role)];
+}
+
+absl::Status CheckRole(const std::string& member, NodeRole role, const std::string& expected) {
+  if (expected.empty() || expected == NameOf(role)) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      StrCat("the role of ", member, " is ", NameOf(role), ", and not ", expected));
 }
 
 std::string_view NameOf(LinkState link) {
@@ -106,6 +113,17 @@ LinkState ClusterView::LinkOf(const slots::NodeId& replica) const {
   // A replica that has restarted without a majority has neither a link nor a symptom.
   return state.report.has_value() && state.replication_offset > 0 ? LinkState::kUp
                                                                   : LinkState::kUnknown;
+}
+
+CopyState ClusterView::CopyOf(const slots::NodeId& replica) const {
+  const NodeState& state = StateOf(replica);
+  const slots::ShardInfo* const shard = map->ShardOf(replica);
+  if (shard == nullptr || state.health != NodeHealth::kOnline) return CopyState::kNone;
+  // A replica that loads data, or runs an older release, reports only the number of all its keys.
+  const uint64_t all_keys = state.report.has_value() ? state.report->keys : 0;
+  return node::CopyStateOf({.offset = state.replication_offset,
+                            .shard_keys = state.shard_keys.value_or(all_keys),
+                            .lacks_synced_writes = LacksSyncedWrites(*shard, replica)});
 }
 
 uint64_t ClusterView::LagOf(const slots::NodeId& replica) const {

@@ -14,8 +14,10 @@
 #include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/time/time.h"
 #include "admin/view/health_report.h"
+#include "node/cluster/link/copy_state.h"
 #include "slots/ids.h"
 #include "slots/machines.h"
 #include "slots/slot_map.h"
@@ -23,6 +25,8 @@
 #include "slots/whole_slots.h"
 
 namespace slotmesh::admin {
+
+using node::CopyState;
 
 enum class NodeHealth {
   kOnline,
@@ -35,6 +39,8 @@ std::string_view NameOf(NodeHealth health);
 
 enum class NodeRole { kNone, kPrimary, kReplica, kArbiter };
 std::string_view NameOf(NodeRole role);
+// FAILED_PRECONDITION unless `expected` is empty or the name of `role`, which `member` has.
+absl::Status CheckRole(const std::string& member, NodeRole role, const std::string& expected);
 
 // The state of a replica's link to its primary.
 enum class LinkState { kUnknown, kUp, kSyncing, kDown };
@@ -63,6 +69,8 @@ struct NodeState {
   // The member's wall clock minus this node's, to about a second. Absent if unknown.
   std::optional<absl::Duration> clock_offset;
   std::vector<std::string> lacked_modules = {};  // Required ones, each as DescribeRequirement().
+  // The keys of its shard on a replica without an offset. Absent if it has not counted them.
+  std::optional<uint64_t> shard_keys = std::nullopt;
 };
 
 enum class MoveStage { kPlanned, kCopying, kFenced, kCommitted, kAborted };
@@ -123,6 +131,7 @@ struct ClusterView {
   std::optional<FindingStarts> finding_starts;
   // Slots of other shards of which this primary holds keys, without the open ones.
   slots::SlotSet stranded_slots = {};
+  bool has_seen_removal = false;  // This process has seen a member leave the cluster.
 
   // The member's entry in `nodes`. Without an entry it counts as online, and has no report.
   const NodeState& StateOf(const slots::NodeId& id) const;
@@ -137,6 +146,8 @@ struct ClusterView {
   bool IsSynced(const slots::ShardInfo& shard) const;
   // True if the shard is synced and the replica is outside its in-sync set (SAFETY 13).
   bool LacksSyncedWrites(const slots::ShardInfo& shard, const slots::NodeId& replica) const;
+  // The copy that a replica offers its shard. kNone unless it is online.
+  CopyState CopyOf(const slots::NodeId& replica) const;
   // A link is down if either end says so, because a replica takes long to notice dropped packets.
   LinkState LinkOf(const slots::NodeId& replica) const;
   // Bytes of its primary's stream that a replica lacks. Both offsets travel by gossip, so under

@@ -78,6 +78,7 @@ enum class Symptom : uint8_t {
   kNewLeader = 40,           // No fault: it has led the ledger for less than a node timeout.
   kStandby = 41,             // No fault: it has cluster-replica-no-failover.
   kKeysStranded = 42,        // For a node timeout, it has had ClusterView::stranded_slots.
+  kCopyRetained = 43,  // It has left a shard, none of whose members has confirmed another copy.
 };
 
 // The progress of a slot move, as its source knows it.

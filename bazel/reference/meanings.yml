@@ -14,6 +14,9 @@ findings:
   majority-away: Half of the voters or more do not answer.
   no-lease: A primary gets no lease from the ledger's leader, so it refuses writes.
   no-leader: A majority answers, but has elected no leader, or the asked member does not follow it.
+  copy-retained: >-
+    A replica has left its shard, and keeps its copy because no member of that shard has confirmed
+    another. It takes no new copy meanwhile.
   not-formed: No slot has an owner.
   loading: A primary, or the replica of a lost one, is reading its files.
   failover-pending: A primary has failed or restarted, and a live replica has a copy.
@@ -80,7 +83,9 @@ findings:
   password-only-shared: >-
     A member needs a password only because the cluster shares one. This is a note.
   node-joining: A node is joining the cluster. This is a note.
-  replica-syncing: A replica is connecting to its primary, or taking a full copy. This is a note.
+  replica-syncing: >-
+    A replica is connecting to its primary, taking a full copy, or still outside the in-sync set of
+    a synced shard. This is a note.
   slots-moving: Slots are moving to another shard. This note becomes a warning after ten minutes.
   slots-uneven: A shard owns more or fewer slots than an even share. This is a note.
   primaries-uneven: A machine has more than its share of the primaries. This is a note.

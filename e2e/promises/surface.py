@@ -30,8 +30,8 @@ from promises import descriptors
 PATH = os.path.join(os.path.dirname(os.path.realpath(__file__)), "surface.txt")
 _SHOWS_SECONDS = 30  # INFO fields and metrics that need something to happen.
 _SDK = os.path.join(ROOT, "modules", "sdk")
-_PROTOCOLS = ("admin/load/reports.proto", "admin/rpc/admin.proto", "admin/rpc/shared.proto",
-              "gossip/bus/bus.proto", "gossip/bus/gossip.proto")
+_PROTOCOLS = ("admin/load/reports.proto", "admin/rpc/admin.proto", "admin/rpc/peer.proto",
+              "admin/rpc/shared.proto", "gossip/bus/bus.proto", "gossip/bus/gossip.proto")
 _ROUTES_SOURCE = os.path.join(ROOT, "node", "app", "node.cc")
 _CHART_VALUES = os.path.join(ROOT, "admin", "kubernetes", "chart", "values.yaml")
 _FOREIGN_VALUES = ("config", "resources")  # Their keys are directives, or belong to Kubernetes.

@@ -46,7 +46,7 @@ class ProductionPageTest(E2eTest):
             return reply.read().decode()
 
     def scraped(self):
-        return re.findall(r"- '(.*)'", (self.machines.keys / "prometheus.yml").read_text())
+        return re.findall(r"- '(.*)'", (self.machines.keys / "targets.yml").read_text())
 
     def pids(self):
         return [self.machines.pids(host) for host in self.hosts]
@@ -63,10 +63,11 @@ class ProductionPageTest(E2eTest):
         with self.assertRaisesRegex(RespError, "NOPERM"):
             self.machines.endpoint(self.hosts[0]).call("CONFIG", "GET", "cluster-secret")
 
-        self.shell("promtool check config prod/prometheus.yml")
+        self.assertRegex(self.shell("promtool check config prod/prometheus.yml"),
+                         r"SUCCESS: \d+ rules found")
+        self.assertIn("prod/prometheus.yml", self.printed)
         self.assertEqual(len(self.scraped()), 6)
         for target in self.scraped():
-            self.assertIn(target, self.printed)
             self.assertIn("\nslotmesh_cluster_ok 1", self.fetch(target, "/metrics", "prometheus"))
         for view in ("/api/keys", "/api/slowlog", "/api/clients"):
             self.fetch("10.0.0.11:12000", view, "console")
@@ -76,6 +77,16 @@ class ProductionPageTest(E2eTest):
         self.shell(user.format("console", "status"))
         self.assertEqual(self.machines.attempt(user.format("console", "rebalance --roles"))[0], 4)
         self.shell(user.format("backup", "backup now --to $PWD/backups"))
+
+    def test_a_node_that_is_no_member_does_not_speak_for_its_machine_or_the_cluster(self):
+        host = self.hosts[0]
+        self.shell(f"slotmesh --profile prod remove-node {host}:7000 --node {self.hosts[1]}:7000")
+        self.assertIn(f"{host}:7000 belongs to no cluster", self.machines.machine(host, "up"))
+        self.assertEqual(len(self.machines.tool("status")["nodes"]), 5)
+        self.shell(f"slotmesh --profile prod failover {host}:7001 --promote")
+        wait_until(lambda: self.assertRegex(
+            self.machines.attempt(f"ssh {host} sudo slotmesh machine stop --dry-run")[1],
+            f"would promote .* in place of {host}:7001") or True, 10, "a stop hands over first")
 
     def test_a_sentinel_client_learns_the_other_hosts(self):
         asked = self.machines.endpoint(self.hosts[0], 27000)
@@ -106,8 +117,10 @@ class ProductionPageTest(E2eTest):
             slotmesh users set replica --new-password-file new
             slotmesh config set masterauth --value-file new
             slotmesh users set replica resetpass --new-password-file new""")
+        self.shell("echo 'global: {evaluation_interval: 5s}' >>prod/prometheus.yml")
         self.shell(ADD_HOST)
         self.shell(RENEW.replace(" --renew", ""))
+        self.assertIn("evaluation_interval", self.shell("cat prod/prometheus.yml"))
         self.machines.await_findings()
         self.assertEqual(len(self.scraped()), 8)
         nodes = self.machines.tool("status")["nodes"]

@@ -27,11 +27,16 @@ struct AcceptEmptyRequest {
   absl::FunctionRef<std::optional<uint64_t>(const slots::NodeId&)> reported_keys;
 };
 
-// Returns the promotion that the caller proposes, or nothing if the caller is to call
-// ControlLink::AcceptData. FAILED_PRECONDITION if only an operator may promote the replica that
-// has keys.
-absl::StatusOr<std::optional<ledger::PrimaryChanged>> DecideAcceptEmpty(
-    const ClusterPicture& picture, const AcceptEmptyRequest& request);
+// With neither, the node leaves its shard to a replica that the ledger's leader promotes.
+struct AcceptEmptyDecision {
+  bool accepts_data = false;                        // The caller calls ControlLink::AcceptData.
+  std::optional<ledger::PrimaryChanged> promotion;  // The caller proposes it.
+};
+
+// FAILED_PRECONDITION if a replica that cannot take over now may hold keys, unless the request
+// accepts their loss.
+absl::StatusOr<AcceptEmptyDecision> DecideAcceptEmpty(const ClusterPicture& picture,
+                                                      const AcceptEmptyRequest& request);
 
 }  // namespace slotmesh::node
 

@@ -25,7 +25,7 @@ class AcceptEmptyTest : public testing::Test {
     picture.data_missing = data_missing_;
     return picture;
   }
-  absl::StatusOr<std::optional<ledger::PrimaryChanged>> Decide() {
+  absl::StatusOr<AcceptEmptyDecision> Decide() {
     return DecideAcceptEmpty(
         Picture(), {.self = machine_sim::NodeOf(0),
                     .loading = loading_,
@@ -34,7 +34,7 @@ class AcceptEmptyTest : public testing::Test {
   }
   bool Serves() {
     const auto decision = Decide();
-    return decision.ok() && !decision->has_value();
+    return decision.ok() && decision->accepts_data;
   }
   // The replica's new process is outside the in-sync set of a synced shard.
   void RestartReplicaOfSyncedShard(int replica) {
@@ -59,25 +59,29 @@ TEST_F(AcceptEmptyTest, ANodeKnowsItsReplicasOnceItIsRegisteredAndAllHaveReporte
   EXPECT_FALSE(KnowsItsReplicas(Picture(), {self, 3}));
 }
 
-TEST_F(AcceptEmptyTest, ThePrimaryServesIfNoLiveReplicaHasKeys) {
+TEST_F(AcceptEmptyTest, Safety61ThePrimaryServesOnlyIfEachReplicaIsKnownToBeEmpty) {
   cluster_.peer(1).held_keys = 0;
-  cluster_.peer(2).held_keys = 8;
+  cluster_.peer(2).held_keys = 0;
+  EXPECT_TRUE(Serves());
   cluster_.Kill(2);
+  EXPECT_THAT(Decide().status().ToString(), testing::HasSubstr("7002 is down"));
+  accept_data_loss_ = true;
   EXPECT_TRUE(Serves());
 }
 
 TEST_F(AcceptEmptyTest, Safety14AReplicaWithKeysGetsTheShardInstead) {
   cluster_.peer(2).held_keys = 8;
-  const auto decision = Decide();
-  ASSERT_TRUE(decision.ok() && decision->has_value());
-  log_.MustApply(**decision);
+  EXPECT_FALSE(Decide().ok()) << "the other replica may have newer keys";
+  cluster_.peer(1).held_keys = 0;
+  log_.MustApply(Decide().value().promotion.value());
   EXPECT_EQ(log_.shard(0).primary, machine_sim::NodeOf(2));
 }
 
-TEST_F(AcceptEmptyTest, OlderKeysNeverWinOverAReplicaWithAnOffset) {
+TEST_F(AcceptEmptyTest, Safety61NeitherOlderKeysNorTheEmptyPrimaryWinOverAReplicaWithAnOffset) {
   cluster_.peer(1).replication_offset = 5;
   cluster_.peer(2).held_keys = 8;
-  EXPECT_TRUE(Serves());
+  EXPECT_FALSE(Serves());
+  EXPECT_FALSE(Decide().value().promotion.has_value());
 }
 
 TEST_F(AcceptEmptyTest, Safety13AReplicaOutsideTheSetIsNeitherPromotedNorEmptied) {
@@ -85,11 +89,12 @@ TEST_F(AcceptEmptyTest, Safety13AReplicaOutsideTheSetIsNeitherPromotedNorEmptied
   cluster_.peer(1).held_keys = 8;
   EXPECT_THAT(Decide().status().ToString(), testing::HasSubstr("7001 holds keys, which"));
   reported_keys_ = 8;
-  EXPECT_EQ(Decide().status(),
-            absl::FailedPreconditionError(
-                "the replica 192.0.2.1:7001 holds 8 keys, which it discards if this node serves "
-                "empty. To keep them, run 'slotmesh failover 192.0.2.1:7001 --force "
-                "--accept-data-loss'; to discard them, add --accept-data-loss"));
+  EXPECT_EQ(
+      Decide().status(),
+      absl::FailedPreconditionError(
+          "the replica 192.0.2.1:7001 holds 8 keys, which it discards if this node serves "
+          "empty. To keep them, run 'slotmesh failover 192.0.2.1:7001 --force "
+          "--accept-data-loss=recent-writes'; to discard them, add --accept-data-loss=last-copy"));
 }
 
 TEST_F(AcceptEmptyTest, AnAcceptedLossOverridesAllReplicas) {

@@ -1,7 +1,9 @@
 #include "node/member/admin_requests.h"
 
 #include <algorithm>
+#include <memory>
 #include <string>
+#include <utility>
 
 #include "admin/declared/declaration.h"
 #include "admin/view/standing.h"
@@ -73,6 +75,14 @@ absl::Status CheckScaleDown(const Config& config, uint32_t ordinal_limit) {
                " or more; start cluster-announce-hostname with the pod's name"));
   }
   return absl::OkStatus();
+}
+
+ControlLink::Done AfterAll(size_t calls, ControlLink::Done done) {
+  return [left = std::make_shared<size_t>(calls), first = std::make_shared<absl::Status>(),
+          done = std::move(done)](const absl::Status& status) {
+    first->Update(status);
+    if (--*left == 0) done(*first);
+  };
 }
 
 bool HasJoined(const slots::SlotMap& map, std::string_view ip, uint16_t bus_port) {

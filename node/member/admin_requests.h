@@ -43,6 +43,9 @@ absl::Status CheckStartOver(const admin::ClusterView& view);
 // FAILED_PRECONDITION unless the node has a declared size, and its ordinal is at least the limit.
 absl::Status CheckScaleDown(const Config& config, uint32_t ordinal_limit);
 
+// A callback that passes the first error, or OK, to `done` when it has been called `calls` times.
+ControlLink::Done AfterAll(size_t calls, ControlLink::Done done);
+
 // True if the map has several members, and one of them has this bus address.
 bool HasJoined(const slots::SlotMap& map, std::string_view ip, uint16_t bus_port);
 // Returns nothing if `node` is zero or `self`. NOT_FOUND if it is no member.

@@ -22,7 +22,8 @@ Administration::Administration(const MemberEnvironment& env, bus::Authenticator&
            .update_stranded_slots =
                [this] { observer_->ReportLeftovers(own_proposals_->FindLeftoverSlots()); },
            .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
-           .excuse_replica = [this](const slots::NodeId& id) { return synced_writes_->Excuse(id); },
+           .synced_writes = [this]() -> SyncedWrites& { return *synced_writes_; },
+           .copy_keeper = [this]() -> CopyKeeper& { return *copy_keeper_; },
            .close_bus = std::bind_front(&Administration::CloseBus, this, /*only_if_open=*/false),
            .seed = seed})),
       urgent_(env, auth, [this] { return observer_->BuildView(); }),
@@ -65,13 +66,14 @@ admin::AdminServiceOptions Administration::ServiceOptions(slots::BootId boot) {
 
 void Administration::Attach(ControlDriver& driver, ClusterObserver& observer, MemberConfig& shared,
                             MemberEvents& events, SyncedWrites& synced_writes,
-                            OwnProposals& own_proposals) {
+                            OwnProposals& own_proposals, CopyKeeper& copy_keeper) {
   driver_ = &driver;
   observer_ = &observer;
   shared_ = &shared;
   events_ = &events;
   synced_writes_ = &synced_writes;
   own_proposals_ = &own_proposals;
+  copy_keeper_ = &copy_keeper;
 }
 
 void Administration::Stop() {

@@ -15,6 +15,7 @@
 #include "node/member/cluster_admin.h"
 #include "node/member/cluster_observer.h"
 #include "node/member/config_admin.h"
+#include "node/member/copy_keeper.h"
 #include "node/member/member_environment.h"
 #include "node/member/own_proposals.h"
 #include "node/member/rehearsals.h"
@@ -30,7 +31,8 @@ class Administration {
 
   // Call before the engine's event loop runs.
   void Attach(ControlDriver& driver, ClusterObserver& observer, MemberConfig& shared,
-              MemberEvents& events, SyncedWrites& synced_writes, OwnProposals& own_proposals);
+              MemberEvents& events, SyncedWrites& synced_writes, OwnProposals& own_proposals,
+              CopyKeeper& copy_keeper);
   // Call several times a second, also while a script is busy.
   void Tick() {
     urgent_.Tick();
@@ -56,6 +58,7 @@ class Administration {
   MemberEvents* events_ = nullptr;
   SyncedWrites* synced_writes_ = nullptr;
   OwnProposals* own_proposals_ = nullptr;
+  CopyKeeper* copy_keeper_ = nullptr;
   EventCauses causes_;
   const std::unique_ptr<ClusterAdmin> control_;
   UrgentAdmin urgent_;

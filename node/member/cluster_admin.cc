@@ -87,7 +87,20 @@ class Admin : public ClusterAdmin {
   }
   absl::Status Restart() override;
   absl::StatusOr<bool> ExcuseReplica(const slots::NodeId& replica) override {
-    return OnEngine<bool>([this, replica](ClusterState&) { return deps_.excuse_replica(replica); });
+    return OnEngine<bool>(
+        [this, replica](ClusterState&) { return deps_.synced_writes().Excuse(replica); });
+  }
+  absl::Status WithdrawExcuse(const slots::NodeId& replica) override {
+    return env_.executor.Call<absl::Status>([this, replica] {
+      deps_.synced_writes().WithdrawExcuse(replica);
+      return absl::OkStatus();
+    });
+  }
+  absl::Status DiscardFormerCopy(const slots::NodeId& node) override;
+  std::vector<admin::RunningChange> ChangesOfOthers() override {
+    const absl::StatusOr<admin::ClusterView> view = View();
+    return view.ok() ? admin::AskRunningChanges(deps_.auth, *view)
+                     : std::vector<admin::RunningChange>();
   }
   absl::Status Detach(absl::Duration timeout) override;
   absl::Status DetachMember(const slots::NodeInfo& replica) override {
@@ -182,15 +195,6 @@ class Admin : public ClusterAdmin {
   functions::ClusterLibraries* shared_libraries_ = nullptr;
   std::mt19937_64 random_;  // Engine thread.
 };
-
-// A callback that passes the first error, or OK, to `done` when it has been called `calls` times.
-ControlLink::Done AfterAll(size_t calls, ControlLink::Done done) {
-  return [left = std::make_shared<size_t>(calls), first = std::make_shared<absl::Status>(),
-          done = std::move(done)](const absl::Status& status) {
-    first->Update(status);
-    if (--*left == 0) done(*first);
-  };
-}
 
 absl::Status Admin::AwaitDecision(Begin begin, absl::Duration timeout) {
   return env_.executor.Await<absl::Status>(
@@ -339,9 +343,20 @@ absl::StatusOr<admin::Holdings> Admin::HoldingsOf(const slots::NodeId& node) {
     holdings.backup_pending =
         backup.uploads_due || (!backup.target.empty() && env_.engine.role->ServesSlots());
     deps_.update_stranded_slots();
-    holdings.stranded_slots = deps_.build_view().stranded_slots;
+    const admin::ClusterView view = deps_.build_view();
+    holdings.stranded_slots = view.stranded_slots;
     holdings.boot = state.link().boot();
+    holdings.copy = OwnCopyIn(view, env_.engine.role->GivesCopies());
     return holdings;
+  });
+}
+
+absl::Status Admin::DiscardFormerCopy(const slots::NodeId& node) {
+  ASSIGN_OR_RETURN(const auto other, FindOther(node));
+  if (other.has_value()) return admin::AskToDiscardFormerCopy(deps_.auth, *other);
+  return env_.executor.Call<absl::Status>([this] {
+    deps_.copy_keeper().AcceptLoss();
+    return absl::OkStatus();
   });
 }
 
@@ -439,7 +454,7 @@ absl::Status Admin::Detach(absl::Duration timeout) {
       [this](ClusterState& state, const ControlLink::Done& done) {
         const absl::StatusOr<bool> needed = NeedsDetach(state.picture(), state.self_id());
         if (!needed.ok() || !*needed) return done(needed.status());
-        DetachReplica(state, env_.engine, slots::ShardId::Random(random_), done);
+        DetachReplica(deps_.family, env_.engine, slots::ShardId::Random(random_), done);
       },
       timeout);
 }
@@ -479,18 +494,18 @@ absl::StatusOr<slots::NodeId> Admin::AcceptEmpty(bool accept_data_loss, absl::Du
   auto successor = std::make_shared<slots::NodeId>();
   const absl::Status status = AwaitDecision(
       [this, accept_data_loss, successor](ClusterState& state, const ControlLink::Done& done) {
-        const auto promotion = DecideAcceptEmpty(
+        const auto decision = DecideAcceptEmpty(
             state.picture(),
             {.self = state.self_id(),
              .loading = env_.engine.loading.active,
              .accept_data_loss = accept_data_loss,
              .reported_keys = [this](const slots::NodeId& node) { return ReportedKeys(node); }});
-        if (!promotion.ok()) return done(promotion.status());
-        if (promotion->has_value()) {
-          *successor = (*promotion)->primary.node;
-          return state.link().Propose(**promotion, done);
+        if (!decision.ok()) return done(decision.status());
+        if (decision->promotion.has_value()) {
+          *successor = decision->promotion->primary.node;
+          return state.link().Propose(*decision->promotion, done);
         }
-        state.link().AcceptData();
+        if (decision->accepts_data) state.link().AcceptData();
         done(absl::OkStatus());
       },
       timeout);

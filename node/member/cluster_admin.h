@@ -10,6 +10,8 @@
 #include "gossip/bus/auth.h"
 #include "node/cluster/commands/cluster_family.h"
 #include "node/cluster/serving/cluster_state.h"
+#include "node/cluster/serving/synced_writes.h"
+#include "node/member/copy_keeper.h"
 #include "node/member/events/member_events.h"
 #include "node/member/member_environment.h"
 
@@ -28,7 +30,8 @@ class ClusterAdmin : public admin::ClusterControl {
     std::function<void()> update_stranded_slots;
     // Makes this node's reports carry HealthReport::ordinal_limit. Engine thread.
     std::function<void(uint32_t)> report_scale_down;
-    std::function<bool(const slots::NodeId&)> excuse_replica;  // Engine thread.
+    std::function<SyncedWrites&()> synced_writes;  // Engine thread.
+    std::function<CopyKeeper&()> copy_keeper;      // Engine thread.
     // Begins ClusterControl::CloseBus. Engine thread.
     std::function<void(ControlLink::Done)> close_bus;
     uint64_t seed = 0;

@@ -127,7 +127,8 @@ absl::Status ClusterNode::Open() {
   family_.forwarder = &router_->forwarder();
   StartSharedConfig();
   StartSinglePort();
-  admin_->Attach(*driver_, *observer_, *shared_, *events_, *synced_writes_, *own_proposals_);
+  admin_->Attach(*driver_, *observer_, *shared_, *events_, *synced_writes_, *own_proposals_,
+                 *copy_keeper_);
   env_.settings.OnChange(kAnnounced, [this](const Config& changed) {
     const absl::StatusOr<slots::NodeInfo> info = WhatToAnnounce(changed);
     if (info.ok()) driver_->Announce(*info);
@@ -149,6 +150,11 @@ void ClusterNode::StartShard() {
   family_.state = state_.get();
   own_proposals_ = std::make_unique<OwnProposals>(
       *state_, env_.engine, env_.log, [this](uint64_t offset) { return IsDurable(offset); });
+  copy_keeper_ = std::make_unique<CopyKeeper>(env_, *state_, *auth_, AuthSources());
+  family_.is_settling_copy = [this] {
+    return copy_keeper_->Step() == FormerCopy::State::kSettling;
+  };
+  family_.discard_copy = std::bind_front(&CopyKeeper::WhenSettled, copy_keeper_.get());
   family_.migrations = &history_;
   family_.held_slots = &own_proposals_->held_slots();
   staged_ = std::make_unique<StagedMoves>(env_.engine, env_.log, &env_.reclaimer);
@@ -171,6 +177,8 @@ void ClusterNode::StartShard() {
     const Keyspace& keyspace = env_.engine.keyspace;
     return StrCat(observer_->InfoFields(),
                   "cluster_my_whole_database_keys:", keyspace.size() - keyspace.ordinary_size(),
+                  "\r\ncluster_id:", state_->picture().Shown().version().log.ToHex(),
+                  "\r\ncluster_shares_config:", state_->picture().decided->SharesConfig() ? 1 : 0,
                   "\r\n");
   };
   family_.save_nodes_conf = [this] { return driver_->SaveNodesConf(); };
@@ -251,6 +259,7 @@ void ClusterNode::TakePicture() {
   load_->Step();
   shared_->Step();  // Before the role, because a new replica may need the cluster's masterauth.
   role_->FollowMap();
+  copy_keeper_->Step();
   env_.backups.Step();
   own_proposals_->SettleKeys(/*has_loaded=*/role_->loaded());
   // A new primary acknowledges nothing before those who are gone are out of the in-sync set.
@@ -279,6 +288,7 @@ void ClusterNode::OnLoaded(bool had_files) {
   WireSyncedWrites(*synced_writes_, env_.replication, env_.server, env_.settings);
   migrations_->Poll();
   shared_->OnLoaded();
+  copy_keeper_->OnLoaded();
   role_->OnLoaded();
   if (env_.engine.config.cluster_primaries > 0) StartReconciler();
 }
@@ -367,6 +377,9 @@ void ClusterNode::Tick() {
   shared_->Step();
   observer_->set_has_config_problems(!shared_->follower().problems().empty());
   observer_->set_file_conflicts(shared_->file_conflicts());
+  const bool kept_keys =
+      own_proposals_->held_slots().has_kept_keys() && env_.engine.keyspace.size() > 0;
+  observer_->set_retains_copy(copy_keeper_->Step() == FormerCopy::State::kUnconfirmed || kept_keys);
   observer_->set_disk(driver_->disk_condition());
   backups_->Tick();
   events_->Step(role_->loaded());

@@ -26,6 +26,7 @@
 #include "node/cluster/single/cluster_single_port.h"
 #include "node/member/administration.h"
 #include "node/member/cluster_observer.h"
+#include "node/member/copy_keeper.h"
 #include "node/member/declared_cluster.h"
 #include "node/member/events/member_events.h"
 #include "node/member/member_backups.h"
@@ -115,6 +116,7 @@ class ClusterNode {
   Lifetime lifetime_;  // Outlives declared_, whose thread uses it.
   MigrationHistory history_;
   std::unique_ptr<OwnProposals> own_proposals_;
+  std::unique_ptr<CopyKeeper> copy_keeper_;
   std::unique_ptr<StagedMoves> staged_;
   std::unique_ptr<MigrationManager> migrations_;
   std::unique_ptr<MemberRole> role_;

@@ -112,6 +112,7 @@ admin::HealthReport ClusterObserver::OwnHealth() const {
   report.Set(admin::Symptom::kDiskNearlyFull, disk_.nearly_full);
   report.Set(admin::Symptom::kDiskFailing, !disk_.error.ok());
   report.Set(admin::Symptom::kBackupFailing, backup_fails_);
+  report.Set(admin::Symptom::kCopyRetained, retains_copy_);
   const bool is_established = report.leader_term == leadership_.first &&
                               Uptime() - leadership_since_ >=
                                   absl::Milliseconds(sources_.engine.config.cluster_node_timeout);
@@ -134,7 +135,8 @@ admin::NodeState ClusterObserver::OwnState() const {
           .report = OwnHealth(),
           .measured = true,
           .replication_offset = role_.OfferedOffset(),
-          .clock_offset = absl::ZeroDuration()};
+          .clock_offset = absl::ZeroDuration(),
+          .shard_keys = role_.KeysWithoutOffset()};
 }
 
 admin::NodeState ClusterObserver::PeerState(const slots::NodeId& id, bool remembered) const {
@@ -146,6 +148,7 @@ admin::NodeState ClusterObserver::PeerState(const slots::NodeId& id, bool rememb
         std::max(Wall() - absl::FromUnixMillis(peer->pong_received_ms), absl::ZeroDuration());
   }
   state.replication_offset = peer->replication_offset;
+  state.shard_keys = peer->held_keys;
   state.older_protocol = peer->protocol != 0 && peer->protocol < bus::kProtocolVersion;
   reports_.Fill(Wall(), Uptime(), &state);
   return state;
@@ -212,7 +215,8 @@ admin::ClusterView ClusterObserver::BuildView() const {
       .activity = activity_,
       .balances_load = BalancePolicyOf(sources_.engine.config).has_value(),
       .finding_starts = finding_starts_,
-      .stranded_slots = stranded_slots_};
+      .stranded_slots = stranded_slots_,
+      .has_seen_removal = state.HasSeenRemoval()};
   // A dry run may ask a new node for its machine before the first Tick().
   view.machines.Set(view.myself, slots::MachineNamed(sources_.engine.config.cluster_machine));
   for (const slots::NodeInfo& node : view.map->data().nodes) {

@@ -45,6 +45,7 @@ class ClusterObserver {
   void set_has_config_problems(bool has) { has_config_problems_ = has; }
   void set_outages(const OutageFinder* outages) { outages_ = outages; }
   void set_file_conflicts(const FileConflicts& conflicts) { file_conflicts_ = conflicts; }
+  void set_retains_copy(bool retains) { retains_copy_ = retains; }
   void set_disk(const DiskCondition& disk) { disk_ = disk; }
   void set_backup(std::optional<uint32_t> age_seconds, bool failing) {
     backup_age_seconds_ = age_seconds;
@@ -74,6 +75,7 @@ class ClusterObserver {
   FileConflicts file_conflicts_;
   std::optional<uint32_t> backup_age_seconds_;
   bool backup_fails_ = false;
+  bool retains_copy_ = false;
   DiskCondition disk_;
   slots::SlotSet stranded_slots_;
   const OutageFinder* outages_ = nullptr;

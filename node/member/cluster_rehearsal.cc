@@ -10,6 +10,7 @@
 #include "admin/operations/operation.h"
 #include "admin/rpc/peer_calls.h"
 #include "admin/view/byte_text.h"
+#include "admin/view/loss.h"
 #include "node/cluster/commands/cluster_failover.h"
 #include "node/cluster/link/promotion.h"
 #include "node/cluster/policy/lost_shard.h"
@@ -46,14 +47,15 @@ class ClusterRehearsal : public admin::ClusterControl {
     view.namespaces = copy_.decided->namespaces;
     view.ok |= view.map->assigned_slots() == slots::kSlotCount;
     for (const auto& [id, machine] : joined_) {
-      view.nodes.push_back({.id = id});
+      view.nodes.push_back({.id = id, .report = admin::HealthReport()});
       view.machines.Set(id, machine);
     }
     std::ranges::sort(view.nodes, {}, &admin::NodeState::id);
     for (admin::NodeState& state : view.nodes) {
       const slots::ShardInfo* const shard = view.map->ShardOf(state.id);
       if (shard == nullptr || !new_replicas_.contains(state.id)) continue;
-      state.replication_offset = admin::CheckServing(view, *shard).ok() ? 1 : 0;
+      state.in_sync = admin::CheckServing(view, *shard).ok();
+      state.replication_offset = state.in_sync ? 1 : 0;
     }
     return view;
   }
@@ -158,9 +160,9 @@ class ClusterRehearsal : public admin::ClusterControl {
       const ledger::NodeBoot self{state.self_id(), state.link().boot()};
       const ledger::View& decided = *state.picture().decided;
       if (force && !accept_data_loss && !MayBePromoted(decided, *state.self_shard(), self)) {
-        return absl::FailedPreconditionError(
-            "this replica is not in sync, so acknowledged writes would be lost. To lose them, add "
-            "--accept-data-loss");
+        return absl::FailedPreconditionError(StrCat(
+            "this replica is not in sync, so acknowledged writes would be lost. To lose them, add ",
+            admin::ConsentTo(admin::Loss::kRecentWrites)));
       }
       return PromoteWithLoss(decided, *state.self_shard(), self);
     };
@@ -197,13 +199,14 @@ class ClusterRehearsal : public admin::ClusterControl {
     };
     const auto keys_of = [&](const NodeId& node) { return std::optional(report_of(node).keys); };
     const bool loading = report_of(view.myself).Has(admin::Symptom::kLoading);
-    ASSIGN_OR_RETURN(const auto promotion,
+    ASSIGN_OR_RETURN(const AcceptEmptyDecision decision,
                      DecideAcceptEmpty(copy_, {view.myself, loading, accept_data_loss, keys_of}));
-    if (promotion.has_value()) {
-      RETURN_IF_ERROR(Promote(*promotion));
-      return promotion->primary.node;
+    if (decision.promotion.has_value()) {
+      RETURN_IF_ERROR(Promote(*decision.promotion));
+      return decision.promotion->primary.node;
     }
-    if (copy_.data_missing && !loading)
+    if (!decision.accepts_data) would_("wait until a replica has taken over");
+    if (decision.accepts_data && copy_.data_missing && !loading)
       would_(StrCat("let ", NameOfMember(view.myself), " serve its slots without their keys"));
     return NodeId();
   }
@@ -259,7 +262,29 @@ class ClusterRehearsal : public admin::ClusterControl {
     return admin::AskSizes(member_.auth, *copy_.map->FindNode(node)).value_or(admin::DataSizes());
   }
   absl::StatusOr<admin::Holdings> HoldingsOf(const NodeId& node) override {
-    return member_.control.HoldingsOf(node);
+    ASSIGN_OR_RETURN(const admin::ClusterView real, member_.control.View());
+    admin::Holdings holdings;
+    if (!joined_.contains(node)) {
+      ASSIGN_OR_RETURN(holdings, member_.control.HoldingsOf(node));
+    }
+    // The real run waits for the last upload, which ends unless the backup fails.
+    holdings.backup_pending &= admin::Shows(real, node, admin::Symptom::kBackupFailing);
+    const slots::ShardInfo* const now = copied_ ? copy_.map->ShardOf(node) : nullptr;
+    const slots::ShardInfo* const before = real.map->ShardOf(node);
+    if (now == nullptr) return holdings;
+    // A member whose role the rehearsal has changed has the data of that role at once.
+    if (before == nullptr || before->id != now->id || before->primary != now->primary) {
+      holdings.copy = {.shard = now->id, .state = CopyState::kCurrent, .has_all_writes = true};
+      if (now->slots.empty()) holdings.keys = 0;
+    }
+    return holdings;
+  }
+  absl::StatusOr<admin::FailoverState> OwnFailoverState() override {
+    return member_.control.OwnFailoverState();
+  }
+  absl::Status DiscardFormerCopy(const NodeId&) override { return absl::OkStatus(); }
+  std::vector<admin::RunningChange> ChangesOfOthers() override {
+    return member_.control.ChangesOfOthers();
   }
   absl::StatusOr<bool> HasUser(const std::string& name) override {
     return member_.control.HasUser(name);

@@ -2,18 +2,12 @@
 
 #include <string>
 
+#include "node/cluster/policy/count_keys.h"
 #include "node/persist/outdated_mark.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
 namespace {
-
-uint64_t CountKeysIn(const Keyspace& keyspace, slots::Slot slot) {
-  if (keyspace.IsWhole(slot)) return keyspace.database(slot).size();
-  uint64_t keys = 0;
-  for (int i = 0; i < keyspace.database_count(); ++i) keys += keyspace.database(i).slot_size(slot);
-  return keys;
-}
 
 bool PersistenceIsOff(const Config& config) { return config.save.empty() && !config.appendonly; }
 
@@ -23,19 +17,26 @@ bool IsCurrentFile(const std::string& path) {
 
 }  // namespace
 
-uint64_t CountKeys(const Keyspace& keyspace, const slots::SlotSet& slots) {
-  if (keyspace.size() == 0) return 0;
-  uint64_t keys = 0;
-  slots.ForEach([&](slots::Slot slot) { keys += CountKeysIn(keyspace, slot); });
-  return keys;
-}
-
 bool HasCurrentAof(const Config& config) {
   return IsCurrentFile(StrCat(config.appenddirname, "/", config.appendfilename, ".manifest"));
 }
 
 bool KeepsNoFiles(const Config& config) {
   return PersistenceIsOff(config) && !HasCurrentAof(config);
+}
+
+admin::OwnCopy OwnCopyIn(const admin::ClusterView& view, bool serves_as_primary) {
+  const slots::ShardInfo* const shard = view.map->ShardOf(view.myself);
+  if (shard == nullptr || view.remembered) return {};
+  admin::OwnCopy copy{.shard = shard->id, .offset = view.StateOf(view.myself).replication_offset};
+  if (shard->primary == view.myself) {
+    copy.state = serves_as_primary ? CopyState::kCurrent : CopyState::kOutdated;
+    copy.has_all_writes = serves_as_primary;
+  } else {
+    copy.state = view.CopyOf(view.myself);
+    copy.has_all_writes = copy.state == CopyState::kCurrent && view.IsSynced(*shard);
+  }
+  return copy;
 }
 
 admin::Holdings GatherHoldings(const Engine& engine, const slots::SlotMap& map) {

@@ -14,15 +14,15 @@
 
 namespace slotmesh::node {
 
-// The number of keys in these slots, over all databases.
-uint64_t CountKeys(const Keyspace& keyspace, const slots::SlotSet& slots);
-
 // True if an append-only file is on disk that no later write has left behind.
 bool HasCurrentAof(const Config& config);
 
 // True if the node has neither save points nor an append-only file. False also if a current
 // append-only file is on disk, because the node may have been started with a wrong configuration.
 bool KeepsNoFiles(const Config& config);
+
+// `view` is this node's own. `serves_as_primary` is ShardRole::GivesCopies().
+admin::OwnCopy OwnCopyIn(const admin::ClusterView& view, bool serves_as_primary);
 
 admin::Holdings GatherHoldings(const Engine& engine, const slots::SlotMap& map);
 

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "gtest/gtest.h"
+#include "node/cluster/policy/count_keys.h"
 #include "node/member/testing/member_world.h"
 #include "node/persist/outdated_mark.h"
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/cluster/link/promotion.h"
+#include "node/cluster/policy/count_keys.h"
 #include "node/member/holdings.h"
 #include "node/process/engine_pulse.h"
 #include "node/types/extension_type.h"

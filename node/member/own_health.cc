@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "node/cluster/policy/count_keys.h"
 #include "node/engine/memory_limit.h"
 #include "node/engine/script_run.h"
 #include "node/engine/too_few_copies.h"

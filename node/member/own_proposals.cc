@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/cluster/migration/slot_journal.h"
+#include "node/cluster/policy/count_keys.h"
 #include "node/cluster/serving/whole_keys.h"
 #include "node/engine/flush.h"
 #include "node/member/holdings.h"
@@ -68,15 +69,12 @@ void OwnProposals::ResumeEmpty() {
 void OwnProposals::SettleKeys(bool has_loaded) {
   if (!has_loaded || engine_.loading.active) return;
   const ClusterPicture& picture = state_.picture();
-  const slots::ShardInfo* shard = state_.self_shard();
-  const HeldSlots::Output out =
-      held_slots_.Step({.map = *picture.map,
-                        .decided = *picture.decided,
-                        .self = {state_.self_id(), state_.link().boot()},
-                        .primary_up = shard != nullptr && state_.IsUp(shard->primary),
-                        .now_ms = engine_.now_ms,
-                        .declared = engine_.config.cluster_primaries > 0},
-                       [this] { return InspectKeys(); });
+  const HeldSlots::Output out = held_slots_.Step({.map = *picture.map,
+                                                  .decided = *picture.decided,
+                                                  .self = {state_.self_id(), state_.link().boot()},
+                                                  .now_ms = engine_.now_ms,
+                                                  .declared = engine_.config.cluster_primaries > 0},
+                                                 [this] { return InspectKeys(); });
   if (!out.note.empty()) log_.Warning(out.note);
   if (out.claim.has_value()) state_.link().Propose(*out.claim, [](const absl::Status&) {});
   if (out.drop_copy) RemoveAllKeys(engine_);

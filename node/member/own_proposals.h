@@ -35,8 +35,8 @@ class OwnProposals {
   void NoteStartWithoutPersistence() { empty_primary_.emplace(); }
   // `hz` times a second. `has_loaded`: the node's files have been.
   void Tick(bool has_loaded, const slots::Machines& machines = {});
-  // Call for each new picture too, because a node may become a replica, take its copy and be
-  // removed between two ticks.
+  // Call for each new picture too, because a node may become a replica and be removed between two
+  // ticks.
   void SettleKeys(bool has_loaded);
 
   // This node is alone in its cluster, and has keys of hash slots that it does not own, or may have

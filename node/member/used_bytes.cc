@@ -42,7 +42,8 @@ admin::DataSizes MeasureData(const Engine& engine, const ConfigStore& settings,
                          .counted_bytes = engine.memory_limit->counted_bytes(),
                          .limit = {engine.config.maxmemory, settings.Value("maxmemory-policy")},
                          .own_limit = {ParseMemory(settings.OwnValue("maxmemory")).value_or(0),
-                                       settings.OwnValue("maxmemory-policy")}};
+                                       settings.OwnValue("maxmemory-policy")},
+                         .evicted_keys = keyspace.stats().evicted};
   const uint64_t backlog_max = replicas.streaming() ? engine.config.repl_backlog_size : 0;
   sizes.backlog_room_bytes =
       backlog_max - std::min<uint64_t>(backlog_max, replicas.backlog().size());

@@ -60,6 +60,7 @@ void PrimaryLink::SendCommand(std::initializer_list<std::string_view> words) {
 }
 
 void PrimaryLink::Connect() {
+  if (env_.owner.RetainsData()) return;
   state_ = State::kConnecting;
   last_input_ms_ = env_.engine.now_ms;
   line_.clear();

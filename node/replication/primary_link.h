@@ -72,6 +72,8 @@ class PrimaryLink : private PeerConnection::Listener, private ClientHost {
     // This node is no copy that could be relied on, and the configuration wants no such replica:
     // the process ends.
     virtual void Fail(const std::string& why) = 0;
+    // True while the data must not be replaced. The link does not connect meanwhile.
+    virtual bool RetainsData() const = 0;
     virtual int port() const = 0;
     // Which of a cluster's processes this is, for REPLCONF process; empty outside of clusters.
     virtual std::string process() const = 0;

@@ -149,8 +149,11 @@ bool Replication::Follow(const std::string& host, uint16_t port) {
 }
 
 void Replication::FollowMember(const std::string& id, const std::string& host, uint16_t port) {
-  const bool same_primary = std::exchange(primary_id_, id) == id && link_ != nullptr;
-  const bool keeps_copy = same_primary && copied_;
+  const std::string former_id = std::exchange(primary_id_, id);
+  const bool same_primary = former_id == id && link_ != nullptr;
+  if (!same_primary && link_ != nullptr && copied_ && RetainsData()) retained_from_ = former_id;
+  // A replica that returns with its retained data has its old place in that primary's stream.
+  const bool keeps_copy = same_primary ? copied_ : link_ != nullptr && id == retained_from_;
   const int64_t down_since_ms =
       same_primary && !link_->connected() ? link_->down_since_ms() : env_.engine.now_ms;
   if (!Follow(host, port)) return;
@@ -195,6 +198,7 @@ void Replication::TellLinkEnds() {
 }
 
 bool Replication::FollowNobody() {
+  retained_from_.clear();
   if (link_ == nullptr) return false;
   env_.engine.journal.CutUnit();
   AbortLoad();
@@ -336,6 +340,7 @@ std::optional<OldData> Replication::WayToLoad(const PrimaryLink::Place& place) c
 }
 
 void Replication::LeaveHistory() {
+  retained_from_.clear();
   if (replicas_.tap() != nullptr) replicas_.tap()->OnBreak();
   replicas_.Disconnect();
   has_history_ = false;
@@ -455,6 +460,7 @@ void Replication::TellAsyncLoadEnds(bool completed) {
 
 void Replication::OnLinkChanged() {
   copied_ = copied_ || link_->connected();
+  if (link_->connected()) retained_from_.clear();
   env_.engine.replication.stale = !link_->connected();
 }
 

@@ -68,6 +68,8 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
   // Follow for a cluster. The link copies data only from the node `id`, because another node may
   // have taken over the address. If only the address has changed, the data still counts as a copy.
   void FollowMember(const std::string& id, const std::string& host, uint16_t port);
+  // A replica connects to its primary only while `condition` is false, or null.
+  void RetainDataWhile(std::function<bool()> condition) { retains_data_ = std::move(condition); }
   // Becomes a primary, with the data that is there. False if it was one.
   bool FollowNobody();
 
@@ -150,6 +152,7 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
   void Fail(const std::string& why) override {
     if (env_.fail != nullptr) env_.fail(why.c_str());
   }
+  bool RetainsData() const override { return retains_data_ != nullptr && retains_data_(); }
   int port() const override { return env_.port(); }
   std::string process() const override { return env_.engine.role->ProcessName(); }
   const std::string& primary_id() const override { return primary_id_; }
@@ -178,6 +181,8 @@ class Replication : public ReplicationView, private PrimaryLink::Owner {
   Replicas replicas_;
   std::unique_ptr<PrimaryLink> link_;
   std::string primary_id_;
+  std::function<bool()> retains_data_;
+  std::string retained_from_;  // The id of the former primary of which the data is still a copy.
   Failover failover_;
   Discarded discarded_;
   std::pair<std::string, uint64_t> diverged_;  // History and offset that were counted last.

@@ -51,7 +51,6 @@ struct BackupArguments {
   bool from_primaries = false;
   bool new_source = false;
   bool deep = false;
-  bool accept_data_loss = false;
   bool yes = false;
 };
 
@@ -353,13 +352,13 @@ int StopRecording(const Invocation& cli, const BackupArguments& args) {
   const auto source = SourceOfBackup(cli);
   if (!source.ok()) return cli.Fail(source.status());
   Recording recording(source->first, source->second, [&cli] { return cli.Connect(); });
-  absl::Status status = args.accept_data_loss ? absl::OkStatus() : AwaitUploads(cli, recording);
+  const bool accepts_gap = cli.accepted.Has(Loss::kBackupGap);
+  absl::Status status = accepts_gap ? absl::OkStatus() : AwaitUploads(cli, recording);
   if (!status.ok() && AdviceOf(status).empty())
-    status = WithAdvice(
-        status,
-        "Repair that, or add --accept-data-loss to end the backup without the last writes.");
+    status = WithAdvice(status, "Repair that, or add " + ConsentTo(Loss::kBackupGap) +
+                                    " to end the backup without the last writes.");
   if (!status.ok()) return cli.Fail(status);
-  recording.set_skips_silent(args.accept_data_loss);
+  recording.set_skips_silent(accepts_gap);
   if (cli.dry_run)
     return DryRun{{"turn the continuous backup off"}}.Show(
         cli, RehearseRecording(cli, recording, {{"backup-target", ""}}));
@@ -491,9 +490,6 @@ Subcommand BackupStopCommand() {
   return {.name = "stop",
           .summary = "End the continuous backup",
           .examples = {{"Stop recording, and keep what is stored", "backup stop"}},
-          .options = {{.name = "--accept-data-loss",
-                       .value = &args->accept_data_loss,
-                       .help = "Also if the repository fails, and lacks the last writes"}},
           .action = WithArguments(&StopRecording, args)};
 }
 
@@ -531,7 +527,8 @@ std::vector<Subcommand> BackupCommands() {
   return {{.name = "backup",
            .summary = "Take, list and verify full and continuous backups",
            .subcommands = {BackupNowCommand(), WithDryRun(BackupStartCommand()),
-                           WithDryRun(BackupBaseCommand()), WithDryRun(BackupStopCommand()),
+                           WithDryRun(BackupBaseCommand()),
+                           WithDryRun(MayLose({Loss::kBackupGap}, BackupStopCommand())),
                            BackupListCommand(), BackupVerifyCommand()}}};
 }
 

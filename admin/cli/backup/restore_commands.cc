@@ -14,6 +14,7 @@
 #include "admin/cli/backup/backup_options.h"
 #include "admin/cli/commands.h"
 #include "admin/cli/copy_support.h"
+#include "admin/cli/dry_run.h"
 #include "admin/cli/slot_list.h"
 #include "admin/cli/table.h"
 #include "admin/repository/time_text.h"
@@ -237,7 +238,9 @@ class RestoreRun {
   RestoreOutput out_;
 };
 
-int RunRestore(const Invocation& cli, const RestoreArguments& args) {
+int RunRestore(const Invocation& cli, const RestoreArguments& given) {
+  RestoreArguments args = given;
+  args.options.accept_data_loss = cli.accepted.Has(Loss::kEvictions);
   return RestoreRun(cli, args).Run();
 }
 
@@ -299,9 +302,6 @@ std::vector<Subcommand> RestoreCommands() {
                   {.name = "--dry-run",
                    .value = &restore.dry_run,
                    .help = "Say what would happen, and change nothing"},
-                  {.name = "--accept-data-loss",
-                   .value = &restore.accept_data_loss,
-                   .help = "Also if nodes must evict keys to stay within a limit"},
                   {.name = "--without-config",
                    .value = &restore.without_config,
                    .help = "Leave out users and settings"},
@@ -319,14 +319,14 @@ std::vector<Subcommand> RestoreCommands() {
                    .needs = "--to-rdb",
                    .choices = {"valkey", "redis"}}});
   AddUnpackOptions(&args->unpack, &options);
-  return {
+  return {MayEvict(
       {.name = "restore",
        .summary = "Restore a backup or RDB files, or some of their keys",
        .examples = {{"Fill an empty cluster with the latest state", "restore s3://backups/prod"},
                     {"Bring back some keys as they were ten minutes ago",
                      "restore s3://backups/prod --at '10m ago' --match 'cart:*' --replace"}},
        .options = std::move(options),
-       .action = WithArguments(&RunRestore, args)}};
+       .action = WithArguments(&RunRestore, args)})};
 }
 
 }  // namespace slotmesh::admin

@@ -207,7 +207,7 @@ int MoveDatabase(const Invocation& cli, const DatabaseArguments& args) {
   request.set_to(args.member);
   if (auto named = cli.ToId(cluster->status(), request.mutable_to()); !named.ok())
     return cli.Fail(named);
-  request.set_refuse_evictions(!cli.accepts_evictions);
+  SetConsent(cli.accepted, &request);
   return RunOrRehearse(cli, cluster->entry(), request);
 }
 
@@ -238,7 +238,7 @@ int LimitDatabase(const Invocation& cli, const DatabaseArguments& args) {
   if (auto read = ReadLimit(args, &request); !read.ok()) return cli.Fail(read);
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
-  request.set_refuse_evictions(!cli.accepts_evictions);
+  SetConsent(cli.accepted, &request);
   if (cli.dry_run) {
     DryRun run;
     const absl::Status rehearsed = run.Rehearse(cluster->entry(), request);

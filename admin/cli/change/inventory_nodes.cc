@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "admin/diagnosis/finding.h"
 #include "admin/resp/fan_out.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/session/connect.h"
+#include "admin/setup/document.h"
 #include "admin/setup/ports.h"
 #include "slots/base/host_port.h"
 #include "slots/base/status_macros.h"
@@ -71,16 +73,24 @@ absl::StatusOr<std::vector<std::string>> NodesOfProfile(const Invocation& cli) {
   return nodes;
 }
 
-absl::Status ConcludeForming(const Invocation& cli, const wire::ClusterStatus& status,
-                             int replicas) {
+absl::Status ConcludeForming(const Invocation& cli, int replicas) {
+  ConnectOptions connect = cli.connect;
+  connect.cluster_id.clear();  // The profile may still remember an earlier cluster of these nodes.
+  ASSIGN_OR_RETURN(const ClusterClient cluster,
+                   (Invocation{connect, cli.environment}.OpenCluster()));
+  const wire::ClusterStatus& status = cluster.status();
+  if (!connect.cluster_id_file.empty())
+    RETURN_IF_ERROR(setup::WritePrivateFile(connect.cluster_id_file, status.log() + "\n"));
+  if (connect.cluster_folder.empty()) return absl::OkStatus();
   const setup::ClusterFolder folder(cli.connect.cluster_folder);
   ASSIGN_OR_RETURN(setup::Inventory inventory, folder.ReadInventory());
   if (!inventory.cluster().has_replicas()) inventory.mutable_cluster()->set_replicas(replicas);
   RETURN_IF_ERROR(folder.Write(inventory, /*passwords=*/{}, /*ca_key=*/""));
-  ASSIGN_OR_RETURN(const std::string prometheus,
-                   folder.WritePrometheusConfig(inventory, ScrapeTargets(inventory, status)));
-  cli.ForText().out(StrCat(UsageText(folder, inventory), "\n# ", folder.File("prometheus.yml"),
-                           "\n", prometheus));
+  ASSIGN_OR_RETURN(const std::string notes,
+                   folder.WritePrometheusFiles(inventory, ScrapeTargets(inventory, status)));
+  cli.ForText().out(StrCat(UsageText(folder, inventory),
+                           "Prometheus       prometheus --config.file=",
+                           ShellWord(folder.File("prometheus.yml")), "\n", notes));
   return absl::OkStatus();
 }
 

@@ -16,10 +16,9 @@ namespace slotmesh::admin {
 // hosts in the profile's folder. Without a folder, they are the profile's own list.
 absl::StatusOr<std::vector<std::string>> NodesOfProfile(const Invocation& cli);
 
-// Notes the number of replicas in the profile's folder, and prints the addresses for clients and
-// Prometheus's configuration.
-absl::Status ConcludeForming(const Invocation& cli, const wire::ClusterStatus& status,
-                             int replicas);
+// Lets the profile remember its cluster. If it has a folder, notes the number of replicas there,
+// writes the files for Prometheus, and prints the addresses for clients.
+absl::Status ConcludeForming(const Invocation& cli, int replicas);
 
 // The HTTP ports of the members, and those of the hosts that have no member yet.
 std::vector<HostPort> ScrapeTargets(const setup::Inventory& inventory,

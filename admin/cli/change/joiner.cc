@@ -11,11 +11,11 @@ namespace slotmesh::admin {
 namespace {
 
 absl::StatusOr<wire::Address> EmptyAndLocate(const Invocation& cli, const ClusterClient& cluster,
-                                             const std::string& address, bool accept_data_loss,
-                                             DryRun* rehearsed) {
+                                             const std::string& address, DryRun* rehearsed) {
   uint64_t keys = 0;
-  const absl::Status ready = PrepareJoiner(address, cli.connect, cluster.status(), accept_data_loss,
-                                           cli.dry_run ? &keys : nullptr);
+  const absl::Status ready =
+      PrepareJoiner(address, cli.connect, cluster.status(), cli.accepted.Has(Loss::kNodeKeys),
+                    cli.dry_run ? &keys : nullptr);
   if (!absl::IsUnauthenticated(ready)) RETURN_IF_ERROR(ready);
   if (keys > 0)
     rehearsed->steps.push_back(StrCat("remove ", Counted(keys, "key"), " from ", address));
@@ -26,28 +26,27 @@ absl::StatusOr<wire::Address> EmptyAndLocate(const Invocation& cli, const Cluste
 }  // namespace
 
 absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& cluster,
-                                   const std::string& address, const wire::Node* replica_of,
-                                   bool accept_data_loss) {
+                                   const std::string& address, const wire::Node* replica_of) {
   Joiner joiner;
-  joiner.request.set_accept_data_loss(accept_data_loss);
+  SetConsent(cli.accepted, &joiner.request);
   if (replica_of != nullptr) {
     RETURN_IF_ERROR(CheckCanReplicate(cluster.entry(), address, *replica_of, cli.connect));
     joiner.request.set_replica_of(replica_of->id());
   }
   // The request names no node yet. Its refusal must come before the node loses its keys.
-  if (accept_data_loss) {
+  if (cli.accepted.Has(Loss::kNodeKeys)) {
     absl::Status tried = DryRun().Rehearse(cluster.entry(), joiner.request);
     if (absl::IsPermissionDenied(tried)) return tried;
   }
   ASSIGN_OR_RETURN(*joiner.request.mutable_node(),
-                   EmptyAndLocate(cli, cluster, address, accept_data_loss, &joiner.rehearsed));
+                   EmptyAndLocate(cli, cluster, address, &joiner.rehearsed));
   if (cli.dry_run) RETURN_IF_ERROR(joiner.rehearsed.Rehearse(cluster.entry(), joiner.request));
   return joiner;
 }
 
 absl::Status ReadyJoiners(const Invocation& cli, const ClusterClient& cluster,
-                          const std::vector<std::string>& addresses, bool accept_data_loss,
-                          wire::AddNodesRequest* request, DryRun* rehearsed) {
+                          const std::vector<std::string>& addresses, wire::AddNodesRequest* request,
+                          DryRun* rehearsed) {
   // The request names no node yet. Its refusal must come before any node loses its keys.
   const absl::Status tried = DryRun().Rehearse(cluster.entry(), wire::AddNodesRequest());
   if (absl::IsUnimplemented(tried))
@@ -58,8 +57,7 @@ absl::Status ReadyJoiners(const Invocation& cli, const ClusterClient& cluster,
   for (const std::string& address : addresses) {
     if (request->replicas() > 0 && !primaries.empty())
       RETURN_IF_ERROR(CheckCanReplicate(cluster.entry(), address, *primaries.front(), cli.connect));
-    ASSIGN_OR_RETURN(*request->add_nodes(),
-                     EmptyAndLocate(cli, cluster, address, accept_data_loss, rehearsed));
+    ASSIGN_OR_RETURN(*request->add_nodes(), EmptyAndLocate(cli, cluster, address, rehearsed));
   }
   return cli.dry_run ? rehearsed->Rehearse(cluster.entry(), *request) : absl::OkStatus();
 }

@@ -16,16 +16,15 @@ struct Joiner {
   DryRun rehearsed;  // The steps of the join, with --dry-run.
 };
 
-// Checks the node at `address`, and empties it if `accept_data_loss` is set. With --dry-run, it
+// Checks the node at `address`, and empties it if Loss::kNodeKeys is accepted. With --dry-run, it
 // rehearses that and the join instead. `replica_of` is null for a new primary.
 absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& cluster,
-                                   const std::string& address, const wire::Node* replica_of,
-                                   bool accept_data_loss);
+                                   const std::string& address, const wire::Node* replica_of);
 
 // The same for several nodes, which it adds to *request. *rehearsed gets the steps of a dry run.
 absl::Status ReadyJoiners(const Invocation& cli, const ClusterClient& cluster,
-                          const std::vector<std::string>& addresses, bool accept_data_loss,
-                          wire::AddNodesRequest* request, DryRun* rehearsed);
+                          const std::vector<std::string>& addresses, wire::AddNodesRequest* request,
+                          DryRun* rehearsed);
 
 }  // namespace slotmesh::admin
 

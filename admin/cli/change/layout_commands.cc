@@ -66,7 +66,7 @@ int FormCluster(const Invocation& cli, const CreateArguments& args) {
     if (!address.ok()) return cli.Fail(address.status());
     *request.add_others() = *std::move(address);
   }
-  request.set_refuse_evictions(!cli.accepts_evictions);
+  SetConsent(cli.accepted, &request);
   const int code = RunOrRehearse(cli, *session->client, request);
   // In a smaller cluster, the member has waited for the others.
   if (code == kExitOk && !cli.dry_run && slots::IsLargeCluster(founders.size()))
@@ -82,10 +82,8 @@ int Create(const Invocation& cli, const CreateArguments& args) {
     cli.environment.err(
         "slotmesh: warning: without --replicas, no shard survives the loss of its host.\n");
   const int code = FormCluster(cli, {.nodes = *nodes, .replicas = args.replicas});
-  if (code != kExitOk || cli.dry_run || cli.connect.cluster_folder.empty()) return code;
-  const auto cluster = cli.OpenCluster();
-  const absl::Status concluded =
-      cluster.ok() ? ConcludeForming(cli, cluster->status(), args.replicas) : cluster.status();
+  if (code != kExitOk || cli.dry_run) return code;
+  const absl::Status concluded = ConcludeForming(cli, args.replicas);
   if (!concluded.ok())
     cli.environment.err(
         absl::StrCat("slotmesh: warning: the cluster is formed, but ", concluded.message(), "\n"));
@@ -118,7 +116,6 @@ struct AddNodeArguments {
   std::vector<std::string> nodes;
   int replicas = -1;  // Negative if it is not given.
   std::string replica_of;
-  bool accept_data_loss = false;
 };
 
 int AddNodes(const Invocation& cli, const ClusterClient& cluster, const AddNodeArguments& args) {
@@ -126,10 +123,9 @@ int AddNodes(const Invocation& cli, const ClusterClient& cluster, const AddNodeA
     return cli.Fail(absl::InvalidArgumentError("--replica-of takes one new node"));
   wire::AddNodesRequest request;
   if (args.replicas >= 0) request.set_replicas(static_cast<uint32_t>(args.replicas));
-  request.set_refuse_evictions(!args.accept_data_loss);
+  SetConsent(cli.accepted, &request);
   DryRun run;
-  const absl::Status ready =
-      ReadyJoiners(cli, cluster, args.nodes, args.accept_data_loss, &request, &run);
+  const absl::Status ready = ReadyJoiners(cli, cluster, args.nodes, &request, &run);
   if (!ready.ok() || cli.dry_run) return run.Show(cli, ready);
   const int code = RunOrRehearse(cli, cluster.entry(), request);
   for (const std::string& node : args.nodes) WarnIfOpen(node, cli.connect, cli.environment);
@@ -143,7 +139,7 @@ int AddNode(const Invocation& cli, const AddNodeArguments& args) {
   absl::StatusOr<const wire::Node*> member = nullptr;
   if (!args.replica_of.empty()) member = cli.FindMember(cluster->status(), args.replica_of);
   if (!member.ok()) return cli.Fail(member.status());
-  const auto joiner = ReadyJoiner(cli, *cluster, args.nodes[0], *member, args.accept_data_loss);
+  const auto joiner = ReadyJoiner(cli, *cluster, args.nodes[0], *member);
   if (!joiner.ok()) return cli.Fail(joiner.status());
   if (cli.dry_run) return joiner->rehearsed.Show(cli);
   const int code = RunOrRehearse(cli, cluster->entry(), joiner->request);
@@ -173,10 +169,7 @@ Subcommand AddNodeCommand() {
                    .value = &args->replica_of,
                    .help = "A member of the shard that it becomes a replica of (else: a primary)",
                    .excludes = "--replicas",
-                   .completes = Completes::kMember},
-                  {.name = "--accept-data-loss",
-                   .value = &args->accept_data_loss,
-                   .help = "Remove the keys that the new node holds"}},
+                   .completes = Completes::kMember}},
       .action = WithArguments(&AddNode, args),
   };
 }
@@ -205,14 +198,14 @@ int Reshard(const Invocation& cli, const ReshardArguments& args) {
     wire::MoveSlotsRequest request;
     request.set_to((*target)->id());
     request.set_slots(args.slot_range);
-    request.set_refuse_evictions(!cli.accepts_evictions);
+    SetConsent(cli.accepted, &request);
     return RunDataMove(cli, *cluster,
                        {.request = request, .asks = asks, .newer_option = "--slot-range"});
   }
   wire::ReshardRequest request;
   request.set_to((*target)->id());
   request.set_slots(static_cast<uint32_t>(args.slots));
-  request.set_refuse_evictions(!cli.accepts_evictions);
+  SetConsent(cli.accepted, &request);
   for (std::string from : args.from) {
     if (auto named = cli.ToId(cluster->status(), &from); !named.ok()) return cli.Fail(named);
     request.add_from(from);
@@ -273,7 +266,7 @@ int RebalanceRoles(const Invocation& cli, const RebalanceArguments& args) {
   if (!cluster.ok()) return cli.Fail(cluster.status());
   wire::RebalanceRolesRequest request;
   request.set_allow_fewer_copies(args.allow_fewer_copies);
-  request.set_refuse_evictions(!cli.accepts_evictions);
+  SetConsent(cli.accepted, &request);
   return RunDataMove(cli, *cluster,
                      {.request = request,
                       .asks = !args.yes && IsInteractive(cli),
@@ -288,7 +281,7 @@ int Rebalance(const Invocation& cli, const RebalanceArguments& args) {
   wire::RebalanceRequest request;
   request.set_threshold_percent(args.threshold_percent < 0 ? usual_threshold
                                                            : args.threshold_percent);
-  request.set_refuse_evictions(!cli.accepts_evictions);
+  SetConsent(cli.accepted, &request);
   for (const std::string& text : args.weights) {
     wire::Weight* const weight = request.add_weights();
     const size_t equals = text.rfind('=');
@@ -366,10 +359,10 @@ Subcommand RebalanceCommand() {
 
 std::vector<Subcommand> LayoutCommands() {
   return {
-      WithDryRun(MayEvict(CreateCommand())),
-      WithDryRun(AddNodeCommand()),
-      WithDryRun(MayEvict(ReshardCommand())),
-      WithDryRun(MayEvict(RebalanceCommand())),
+      WithDryRun(MayLose(kLossesOfMoves, CreateCommand())),
+      WithDryRun(MayLose({Loss::kNodeKeys, Loss::kLastCopy, Loss::kEvictions}, AddNodeCommand())),
+      WithDryRun(MayLose(kLossesOfMoves, ReshardCommand())),
+      WithDryRun(MayLose(kLossesOfMoves, RebalanceCommand())),
   };
 }
 

@@ -37,16 +37,16 @@ absl::Status RunCommand(const std::string& command, const wire::Node& node, bool
   return absl::AbortedError(absl::StrCat("the command failed (", how, "): ", line));
 }
 
-wire::FailoverRequest HandOverRequest(bool accepts_evictions) {
+wire::FailoverRequest HandOverRequest(const Invocation& cli) {
   wire::FailoverRequest request;
-  request.set_refuse_evictions(!accepts_evictions);
+  SetConsent(cli.accepted, &request);
   return request;
 }
 
 struct MemberArguments {
   std::string member;
+  std::string role;  // Empty: any.
   bool yes = false;
-  bool accept_data_loss = false;
 };
 
 // Completes and runs a request that moves all data off a member. `verb` begins the question.
@@ -57,8 +57,12 @@ int EmptyMember(const Invocation& cli, const MemberArguments& args, Request requ
   if (!cluster.ok()) return cli.Fail(cluster.status());
   const auto member = cli.FindMember(cluster->status(), args.member);
   if (!member.ok()) return cli.Fail(member.status());
+  // A member of an older release would ignore the role in the request.
+  const absl::Status expected =
+      CheckRole(AddressText(**member), RoleOf(**member).value_or(NodeRole::kNone), args.role);
+  if (!expected.ok()) return cli.Fail(expected);
   request.set_node((*member)->id());
-  request.set_refuse_evictions(!cli.accepts_evictions && !args.accept_data_loss);
+  SetConsent(cli.accepted, &request);
   return RunDataMove(cli, *cluster,
                      {.request = request,
                       .asks = !args.yes && IsInteractive(cli),
@@ -83,7 +87,7 @@ Subcommand DrainCommand() {
 
 int RemoveNode(const Invocation& cli, const MemberArguments& args) {
   wire::RemoveNodeRequest request;
-  request.set_accept_data_loss(args.accept_data_loss);
+  request.set_expected_role(args.role);
   return EmptyMember(cli, args, request, "Remove");
 }
 
@@ -94,9 +98,10 @@ Subcommand RemoveNodeCommand() {
       .summary = "Drain a member, and take it out of the cluster",
       .examples = {{"Shrink the cluster", "remove-node db4:7000"}},
       .options = {MemberOption(&args->member, "The member"),
-                  {.name = "--accept-data-loss",
-                   .value = &args->accept_data_loss,
-                   .help = "Accept evictions, a gap in the backup, or a dead primary's lost keys"},
+                  {.name = "--role",
+                   .value = &args->role,
+                   .help = "Refuse if it has another role, as after a failover",
+                   .choices = {"primary", "replica", "arbiter"}},
                   {.name = "--yes", .value = &args->yes, .help = "Do not ask"}},
       .action = WithArguments(&RemoveNode, args),
   };
@@ -105,7 +110,6 @@ Subcommand RemoveNodeCommand() {
 struct ReplaceNodeArguments {
   std::string member;
   std::string new_address;
-  bool accept_data_loss = false;
 };
 
 // The new node joins the old node's shard as a replica, and takes over if the old node is the
@@ -121,11 +125,11 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
     const std::string name = NodeName(before, old.id());
     return cli.Fail(absl::FailedPreconditionError(absl::StrCat(
         name, " is down: a replica has to take over first (slotmesh failover --force). If none is ",
-        "left, add the new node (slotmesh add-node), then run: slotmesh remove-node ", name,
-        " --accept-data-loss")));
+        "left, add the new node (slotmesh add-node), then run: slotmesh remove-node ", name, " ",
+        ConsentTo(Loss::kDeadShard))));
   }
   const wire::Node* const primary = PrimaryOf(before, old.shard());
-  auto joiner = ReadyJoiner(cli, *cluster, args.new_address, primary, args.accept_data_loss);
+  auto joiner = ReadyJoiner(cli, *cluster, args.new_address, primary);
   if (!joiner.ok()) return cli.Fail(joiner.status());
   if (joiner->request.node().id() == old.id()) {
     return cli.Fail(absl::FailedPreconditionError(absl::StrCat(
@@ -148,8 +152,7 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
     if (!joined.ok()) return joined.status();
     const wire::Node* const leaving = FindById(*now, old.id());
     if (leaving != nullptr && IsPrimary(*leaving) && primary != nullptr) {
-      RETURN_IF_ERROR(
-          cluster->Change(**joined, HandOverRequest(args.accept_data_loss), on_progress));
+      RETURN_IF_ERROR(cluster->Change(**joined, HandOverRequest(cli), on_progress));
     }
     wire::RemoveNodeRequest remove;
     remove.set_node(old.id());
@@ -166,16 +169,12 @@ Subcommand ReplaceNodeCommand() {
       .name = "replace-node",
       .summary = "Give a member's role and data to a fresh node",
       .examples = {{"Move from db2 to db5", "replace-node db2:7000 db5:7000"}},
-      .options =
-          {MemberOption(&args->member, "The member that goes"),
-           {.name = "new",
-            .value = &args->new_address,
-            .help = "HOST:PORT of the new node",
-            .required = true,
-            .completes = Completes::kAddress},
-           {.name = "--accept-data-loss",
-            .value = &args->accept_data_loss,
-            .help = "Remove the keys that the new node holds, and let it evict what does not fit"}},
+      .options = {MemberOption(&args->member, "The member that goes"),
+                  {.name = "new",
+                   .value = &args->new_address,
+                   .help = "HOST:PORT of the new node",
+                   .required = true,
+                   .completes = Completes::kAddress}},
       .action = WithArguments(&ReplaceNode, args),
   };
 }
@@ -183,7 +182,6 @@ Subcommand ReplaceNodeCommand() {
 struct FailoverArguments {
   std::string member;  // A replica, or a primary whose best replica takes over.
   bool force = false;
-  bool accept_data_loss = false;
   bool promote = false;    // Does nothing if the member is the primary.
   bool step_down = false;  // Does nothing if the member is a replica.
   std::vector<std::string> zones;
@@ -207,9 +205,8 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
     return cli.Fail(absl::InvalidArgumentError("give either a member or --to-zone"));
   if (args.member.empty() && (args.promote || args.step_down))
     return cli.Fail(absl::InvalidArgumentError("--promote and --step-down need a member"));
-  wire::FailoverRequest request = HandOverRequest(args.accept_data_loss);
+  wire::FailoverRequest request = HandOverRequest(cli);
   request.set_force(args.force);
-  request.set_accept_data_loss(args.force && args.accept_data_loss);
   if (!args.zones.empty()) return FailOverToZones(cli, args.zones, request, args.yes);
   const auto cluster = cli.OpenCluster();
   if (!cluster.ok()) return cli.Fail(cluster.status());
@@ -253,31 +250,29 @@ Subcommand FailoverCommand() {
       .examples = {{"Make sure that db1 is a replica before its maintenance",
                     "failover db1:7000 --step-down"},
                    {"Move all primaries to the second site", "failover --to-zone b1,b2,b3"}},
-      .options =
-          {{.name = "member",
-            .value = &args->member,
-            .help = "The replica, or the primary that makes way",
-            .completes = Completes::kMember},
-           {.name = "--to-zone",
-            .value = &args->zones,
-            .help = "Move all primaries to these zones, and keep them there",
-            .value_name = "ZONE",
-            .comma_separated = true,
-            .one_value_each = true},
-           {.name = "--force",
-            .value = &args->force,
-            .help = "Do not ask the primary; what it wrote last may be lost"},
-           {.name = "--accept-data-loss",
-            .value = &args->accept_data_loss,
-            .help = "Also if the replica must evict keys or, with --force, lacks synced writes"},
-           {.name = "--promote",
-            .value = &args->promote,
-            .help = "Do nothing if the member is the primary already"},
-           {.name = "--step-down",
-            .value = &args->step_down,
-            .help = "Do nothing if the member is a replica already",
-            .excludes = "--promote"},
-           {.name = "--yes", .value = &args->yes, .help = "Do not ask before a forced --to-zone"}},
+      .options = {{.name = "member",
+                   .value = &args->member,
+                   .help = "The replica, or the primary that makes way",
+                   .completes = Completes::kMember},
+                  {.name = "--to-zone",
+                   .value = &args->zones,
+                   .help = "Move all primaries to these zones, and keep them there",
+                   .value_name = "ZONE",
+                   .comma_separated = true,
+                   .one_value_each = true},
+                  {.name = "--force",
+                   .value = &args->force,
+                   .help = "Do not ask the primary; what it wrote last may be lost"},
+                  {.name = "--promote",
+                   .value = &args->promote,
+                   .help = "Do nothing if the member is the primary already"},
+                  {.name = "--step-down",
+                   .value = &args->step_down,
+                   .help = "Do nothing if the member is a replica already",
+                   .excludes = "--promote"},
+                  {.name = "--yes",
+                   .value = &args->yes,
+                   .help = "Do not ask before a forced --to-zone"}},
       .action = WithArguments(&Failover, args),
   };
 }
@@ -299,10 +294,14 @@ absl::Status CheckRestart(const ClusterClient& cluster, const wire::Node& node) 
   return absl::IsUnimplemented(able.status()) ? absl::OkStatus() : able.status();
 }
 
+absl::Status AskToRestart(const ClusterClient& cluster, const wire::Node& node) {
+  return cluster.Call<wire::RestartReply>(node, wire::RestartRequest(), kRestartCheckTimeout)
+      .status();
+}
+
 struct RollingRestartArguments {
   std::string command;  // Empty: each node restarts itself.
   bool allow_gaps = false;
-  bool accept_data_loss = false;
   absl::Duration node_timeout = absl::Minutes(10);
 };
 
@@ -320,7 +319,7 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
     return status.ok() && IsServing(*status);
   };
   environment.fail_over = [&](const wire::Node& node) -> absl::Status {
-    const wire::FailoverRequest request = HandOverRequest(args.accept_data_loss);
+    const wire::FailoverRequest request = HandOverRequest(cli);
     ASSIGN_OR_RETURN(AdminClient* const replica, cluster->AdminOf(node));
     if (cli.dry_run) return run.Rehearse(*replica, request);
     return replica->Change(request, [&](const wire::Progress& progress) {
@@ -334,9 +333,10 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
   environment.claims = StopClaimsOn(*cluster);
   environment.restart = [&](const wire::Node& node) {
     ExcuseReplica(*cluster, node);
-    if (!args.command.empty()) return RunCommand(args.command, node, cli.json);
-    return cluster->Call<wire::RestartReply>(node, wire::RestartRequest(), kRestartCheckTimeout)
-        .status();
+    absl::Status begun = args.command.empty() ? AskToRestart(*cluster, node)
+                                              : RunCommand(args.command, node, cli.json);
+    if (!begun.ok()) WithdrawExcuse(*cluster, node);
+    return begun;
   };
   environment.keys_lost_on_restart = [&](const wire::Node& node) {
     return KeysLostOnRestart(*cluster, node);
@@ -348,10 +348,11 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
     (cli.json ? cli.environment.err : cli.environment.out)(line + "\n");
   };
   const absl::Time start = cli.environment.now();
-  const auto restarted = RestartAll(environment, {.allow_gaps = args.allow_gaps,
-                                                  .accept_data_loss = args.accept_data_loss,
-                                                  .timeout_per_node = args.node_timeout,
-                                                  .dry_run = cli.dry_run});
+  const auto restarted =
+      RestartAll(environment, {.allow_gaps = args.allow_gaps,
+                               .accept_data_loss = cli.accepted.Has(Loss::kUnsavedKeys),
+                               .timeout_per_node = args.node_timeout,
+                               .dry_run = cli.dry_run});
   if (cli.dry_run) return run.Show(cli, restarted.status());
   if (!restarted.ok()) return cli.Fail(restarted.status());
   const double seconds = absl::ToDoubleSeconds(cli.environment.now() - start);
@@ -378,9 +379,6 @@ Subcommand RollingRestartCommand() {
            {.name = "--allow-gaps",
             .value = &args->allow_gaps,
             .help = "Also primaries without a replica, whose slots nobody serves meanwhile"},
-           {.name = "--accept-data-loss",
-            .value = &args->accept_data_loss,
-            .help = "Also if such a primary has no persistence, or a replica must evict keys"},
            {.name = "--node-timeout",
             .value = &args->node_timeout,
             .help = "How long to wait for each node's turn, and for its return",
@@ -394,9 +392,13 @@ Subcommand RollingRestartCommand() {
 
 std::vector<Subcommand> MemberCommands() {
   return {
-      WithDryRun(MayEvict(DrainCommand())), WithDryRun(RemoveNodeCommand()),
-      WithDryRun(ReplaceNodeCommand()),     WithDryRun(FailoverCommand()),
-      WithDryRun(RollingRestartCommand()),
+      WithDryRun(MayLose(kLossesOfMoves, DrainCommand())),
+      WithDryRun(MayLose(kLossesOfMoves.With({Loss::kLastCopy, Loss::kDeadShard, Loss::kBackupGap}),
+                         RemoveNodeCommand())),
+      WithDryRun(
+          MayLose({Loss::kNodeKeys, Loss::kLastCopy, Loss::kEvictions}, ReplaceNodeCommand())),
+      WithDryRun(MayLose({Loss::kRecentWrites, Loss::kEvictions}, FailoverCommand())),
+      WithDryRun(MayLose({Loss::kUnsavedKeys, Loss::kEvictions}, RollingRestartCommand())),
   };
 }
 

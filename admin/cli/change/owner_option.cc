@@ -71,7 +71,7 @@ Subcommand WithOwner(Subcommand command, std::string* owner) {
     }
     ConnectOptions connect = cli.connect;
     connect.login.user = *user;
-    return action({connect, cli.environment, cli.json, cli.dry_run, cli.accepts_evictions});
+    return action({connect, cli.environment, cli.json, cli.dry_run, cli.accepted});
   };
   return command;
 }

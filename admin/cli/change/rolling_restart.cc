@@ -8,6 +8,7 @@
 #include "admin/diagnosis/finding.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
+#include "admin/view/loss.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
@@ -162,7 +163,8 @@ class Roll {
         absl::StrCat("it has neither a replica nor persistence, so a restart discards its ",
                      Counted(*keys, "key"),
                      ". To keep them, add a replica or turn persistence on; to discard them, "
-                     "add --accept-data-loss"));
+                     "add ",
+                     ConsentTo(Loss::kUnsavedKeys)));
   }
 
   // Until the member is back and all is well, as another member sees it and it does itself.

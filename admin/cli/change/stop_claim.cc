@@ -143,6 +143,18 @@ std::string ObstacleToStop(const wire::ClusterStatus& status, const StoppingMemb
   return WhyNeededForMajority(status, stopping, reports);
 }
 
+// The status may predate a hand-over, so all others in the shard are asked.
+void SendExcuse(const ClusterClient& cluster, const wire::Node& replica, bool withdraw) {
+  constexpr absl::Duration kTimeout = absl::Seconds(3);
+  wire::ExcuseReplicaRequest request;
+  request.set_node(replica.id());
+  request.set_withdraw(withdraw);
+  for (const wire::Node* const other : StayingInShard(cluster.status(), replica, {{&replica}})) {
+    if (IsOnline(*other))
+      cluster.Call<wire::ExcuseReplicaReply>(*other, request, kTimeout).IgnoreError();
+  }
+}
+
 }  // namespace
 
 StopClaimEnvironment StopClaimsOn(const ClusterClient& cluster) {
@@ -184,15 +196,12 @@ std::string ClaimStop(const wire::ClusterStatus& status, const StoppingMembers& 
   return obstacle;
 }
 
-// The status may predate a hand-over, so all others in the shard are asked.
 void ExcuseReplica(const ClusterClient& cluster, const wire::Node& replica) {
-  constexpr absl::Duration kTimeout = absl::Seconds(3);
-  wire::ExcuseReplicaRequest request;
-  request.set_node(replica.id());
-  for (const wire::Node* const other : StayingInShard(cluster.status(), replica, {{&replica}})) {
-    if (IsOnline(*other))
-      cluster.Call<wire::ExcuseReplicaReply>(*other, request, kTimeout).IgnoreError();
-  }
+  SendExcuse(cluster, replica, /*withdraw=*/false);
+}
+
+void WithdrawExcuse(const ClusterClient& cluster, const wire::Node& replica) {
+  SendExcuse(cluster, replica, /*withdraw=*/true);
 }
 
 std::string WhyIndispensable(const wire::ClusterStatus& status, const StoppingMembers& stopping) {

@@ -47,6 +47,8 @@ inline std::string ClaimStop(const wire::ClusterStatus& status, const wire::Node
 // Lets the replica's primary stop waiting for it. Call just before the stop. If this fails, synced
 // writes pause for a third of the node timeout after the stop.
 void ExcuseReplica(const ClusterClient& cluster, const wire::Node& replica);
+// Call if the stop has failed, so that the replica can take over again.
+void WithdrawExcuse(const ClusterClient& cluster, const wire::Node& replica);
 
 // Returns why the cluster could not serve without the members, even if all others were well. Pure.
 std::string WhyIndispensable(const wire::ClusterStatus& status, const StoppingMembers& stopping);

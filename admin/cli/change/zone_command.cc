@@ -100,10 +100,10 @@ std::string ZoneOutcomeJson(const ZoneOutcome& outcome, absl::Duration took) {
 
 int FailOverToZones(const Invocation& cli, const std::vector<std::string>& zones,
                     const wire::FailoverRequest& request, bool confirmed) {
-  if (request.force() && !request.accept_data_loss()) {
+  if (request.force() && !cli.accepted.Has(Loss::kRecentWrites)) {
     return cli.Fail(absl::InvalidArgumentError(
-        "--to-zone with --force loses the writes that only the old site has: add "
-        "--accept-data-loss"));
+        "--to-zone with --force loses the writes that only the old site has: add " +
+        ConsentTo(Loss::kRecentWrites)));
   }
   const bool asks = request.force() && !confirmed && !cli.dry_run;
   const absl::Status can_ask = cli.CheckCanAsk("if the old site is stopped and stays so");

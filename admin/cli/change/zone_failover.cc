@@ -11,6 +11,7 @@
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
+#include "admin/view/loss.h"
 #include "gossip/bus/refusal.h"
 #include "slots/base/status_macros.h"
 
@@ -156,13 +157,14 @@ absl::Status ZoneFailover::CheckZonesExist() const {
 }
 
 absl::Status ZoneFailover::CheckCanHandOver() const {
-  constexpr char kIfLost[] = "Only if the old site is lost, add --force --accept-data-loss.";
+  const std::string if_lost =
+      "Only if the old site is lost, add --force " + ConsentTo(Loss::kRecentWrites) + ".";
   if (HasLostMajority())
-    return WithAdvice(ZoneObstacle("no majority of the voters answers"), kIfLost);
+    return WithAdvice(ZoneObstacle("no majority of the voters answers"), if_lost);
   for (const wire::Node* primary : Outgoing()) {
     if (StateOf(*primary) == nullptr) {
       return WithAdvice(ZoneObstacle("the primary ", AddressText(*primary), " does not answer"),
-                        kIfLost);
+                        if_lost);
     }
     if (!status_.migrations().empty())
       return ZoneObstacle("slots are moving. Wait until slotmesh status shows no move");

@@ -54,6 +54,7 @@ int RunImportFile(const Invocation& cli, const ImportArguments& args) {
   if (!cluster.ok()) return cli.Fail(cluster.status());
   ImportOptions options = args.options;
   options.dry_run = cli.dry_run;
+  options.accepted = cli.accepted;
   CopyLine line(cli);
   const absl::StatusOr<ImportedFile> done =
       ImportFile(args.other, *cluster, options, [&](const ImportProgress& progress) {
@@ -94,6 +95,7 @@ absl::StatusOr<ImportOptions> ResolveImportOptions(const Invocation& cli,
   if (!open_other.ok()) return open_other.status();
   ImportOptions options = args.options;
   options.dry_run = cli.dry_run;
+  options.accepted = cli.accepted;
   options.source = *other;
   options.open_source = *open_other;
   options.destination = *cluster;
@@ -199,9 +201,6 @@ void AddCopyFlags(ImportOptions* flags, std::vector<Option>* options) {
         .value = &flags->mirror,
         .help = "Make the destination equal to the source. This resumes an earlier copy",
         .excludes = "--replace"},
-       {.name = "--accept-data-loss",
-        .value = &flags->accept_data_loss,
-        .help = "Let the destination evict keys, and --mirror delete what the source lacks"},
        {.name = "--without-indexes",
         .value = &flags->without_indexes,
         .help = "Leave out the search indexes"},
@@ -296,7 +295,9 @@ Subcommand CompareCommand() {
 }  // namespace
 
 std::vector<Subcommand> ImportCommands() {
-  return {WithDryRun(ImportCommand()), WithDryRun(ExportCommand()), CompareCommand()};
+  constexpr Losses kPossible = {Loss::kEvictions, Loss::kDestinationKeys};
+  return {WithDryRun(MayLose(kPossible, ImportCommand())),
+          WithDryRun(MayLose(kPossible, ExportCommand())), CompareCommand()};
 }
 
 }  // namespace slotmesh::admin

@@ -250,9 +250,11 @@ class InitRun {
       if (std::ranges::count(inventory_.hosts(), host.name(), &setup::Host::name) == 0)
         std::filesystem::remove(folder_.BundleFile(host), ignored);
     }
-    if (!live_.nodes().empty())
-      RETURN_IF_ERROR(
-          folder_.WritePrometheusConfig(inventory_, ScrapeTargets(inventory_, live_)).status());
+    if (!live_.nodes().empty()) {
+      ASSIGN_OR_RETURN(const std::string notes,
+                       folder_.WritePrometheusFiles(inventory_, ScrapeTargets(inventory_, live_)));
+      cli_.ForText().out(notes);
+    }
     const std::filesystem::path profile = ProfilePath(args_.name, cli_.environment);
     RETURN_IF_ERROR(setup::MakePrivateFolder(profile.parent_path()));
     return setup::WritePrivateFile(profile, folder_.ProfileText(inventory_));

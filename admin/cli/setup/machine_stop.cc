@@ -1,9 +1,11 @@
 #include "admin/cli/setup/machine_stop.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_join.h"
 #include "admin/cli/change/stop_claim.h"
 #include "admin/cli/dry_run.h"
 #include "admin/cli/render.h"
@@ -60,6 +62,13 @@ class Departure {
     const wire::Node* const leader = FindById(cluster_.status(), cluster_.status().leader());
     if (leader == nullptr || !IsOwn(*leader)) return {};
     return {static_cast<uint16_t>(ClientPort(*leader))};
+  }
+
+  // True if the node at this port of the machine is a member.
+  bool HasPort(uint16_t port) const {
+    return std::ranges::any_of(Own().members, [&](const wire::Node* member) {
+      return member->port() == port || member->tls_port() == port;
+    });
   }
 
  private:
@@ -127,7 +136,7 @@ class Departure {
   // REQUIRES: Claim() has succeeded.
   absl::Status HandOver(DryRun* rehearsed) {
     wire::FailoverRequest request;
-    request.set_refuse_evictions(!cli_.accepts_evictions);
+    SetConsent(cli_.accepted, &request);
     bool handed_over = false;
     // The leader is last, because it may lose its vote with its shard, and an election takes time.
     std::vector<const wire::Node*> members = Own().members;
@@ -160,14 +169,25 @@ class Departure {
   size_t copies_needed_ = 1;
 };
 
-// Returns the ports of the nodes that must stop last.
-absl::StatusOr<LocalNodes::Ports> Depart(const Invocation& cli, const ConnectOptions& connect,
+// Returns the ports of the nodes that must stop last. Not all nodes of a machine need to be members
+// of one cluster, so it asks until each node is accounted for.
+absl::StatusOr<LocalNodes::Ports> Depart(const Invocation& cli, ConnectOptions connect,
                                          const setup::Installation& installation,
                                          absl::Duration wait, DryRun* rehearsed) {
-  ASSIGN_OR_RETURN(ClusterClient cluster, (Invocation{connect, cli.environment}.OpenCluster()));
-  Departure departure(cli, installation, cluster);
-  if (departure.IsNeeded()) RETURN_IF_ERROR(departure.Prepare(wait, rehearsed));
-  return departure.LeaderPorts();
+  LocalNodes::Ports last;
+  for (std::vector<std::string> left = SplitNodes(connect.node); !left.empty();) {
+    connect.node = absl::StrJoin(left, ",");
+    ASSIGN_OR_RETURN(ClusterClient cluster, (Invocation{connect, cli.environment}.OpenCluster()));
+    Departure departure(cli, installation, cluster);
+    if (departure.IsNeeded()) RETURN_IF_ERROR(departure.Prepare(wait, rehearsed));
+    std::ranges::copy(departure.LeaderPorts(), std::back_inserter(last));
+    const auto is_member = [&](const std::string& node) {
+      return departure.HasPort(ParseHostPort(node).value_or(HostPort()).port);
+    };
+    // Nodes that announce other ports than their own cannot be told apart.
+    if (std::erase_if(left, is_member) == 0) break;
+  }
+  return last;
 }
 
 // Returns the addresses of the nodes that ran.

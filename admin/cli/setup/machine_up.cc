@@ -13,6 +13,7 @@
 #include "admin/cli/setup/machine_join.h"
 #include "admin/diagnosis/finding.h"
 #include "admin/resp/cause.h"
+#include "admin/resp/layout.h"
 #include "admin/session/advice.h"
 #include "admin/session/process.h"
 #include "admin/setup/certificates.h"
@@ -47,7 +48,7 @@ absl::StatusOr<setup::MachineOptions> ReadMachineOptions(const Invocation& cli,
   setup::MachineOptions options{.port = static_cast<uint32_t>(args.port),
                                 .nodes = static_cast<uint32_t>(args.nodes),
                                 .memory_bytes = node::ParseMemory(args.memory).value_or(0),
-                                .accepts_evictions = cli.accepts_evictions};
+                                .accepts_evictions = cli.accepted.Has(Loss::kEvictions)};
   if (!args.memory.empty() && options.memory_bytes == 0)
     return absl::InvalidArgumentError(
         "--memory takes a whole number with a unit, such as 48gb or 1500mb");
@@ -179,6 +180,16 @@ absl::StatusOr<std::string> InstalledSerial(const setup::MachinePaths& paths,
 
 // Waits until the node has loaded its data, and the certificate with this serial unless it is
 // empty.
+// A node that was removed, or has lost its folder, starts as a cluster of its own.
+void WarnIfNoMember(const HostPort& address, const OpenConnection& open,
+                    const CliEnvironment& environment) {
+  const auto layout = LayoutFinder(address, open, LayoutRights::kOperator).Ask();
+  if (!layout.ok() || !layout->IsLone()) return;
+  environment.err(StrCat("slotmesh: warning: ", ToText(address),
+                         " belongs to no cluster. To let it join: slotmesh add-node ",
+                         ToText(address), "\n"));
+}
+
 absl::Status AwaitLocalNode(const LocalNodes& nodes, const OpenConnection& open,
                             const HostPort& address, const std::string& serial,
                             const CliEnvironment& environment) {
@@ -227,6 +238,7 @@ absl::Status ApplyMachinePlan(const Invocation& cli, const LocalNodes& nodes, Ma
     RETURN_IF_ERROR(AwaitLocalNode(nodes, open, address, serial, cli.environment));
     if (std::ranges::count(plan->to_start, port) == 0)
       WithdrawStop(address, connect, cli.environment);
+    if (plan->next.joined()) WarnIfNoMember(address, open, cli.environment);
   }
   if (plan->next.joined()) return absl::OkStatus();
   RETURN_IF_ERROR(JoinMachine(plan->next, connect, cli.ForText()));

@@ -70,7 +70,9 @@ std::string Placeholder(const Option& option) {
 
 std::string OptionDescription(const Option& option) {
   std::string text = option.help;
-  if (!option.choices.empty() && (option.is_positional() || !option.value_name.empty()))
+  // The help of an optional value names the choices that matter.
+  if (!option.choices.empty() && !option.optional_value &&
+      (option.is_positional() || !option.value_name.empty()))
     absl::StrAppend(&text, ": ", Alternatives(option.choices));
   std::vector<std::string> notes;
   if (option.shows_default && !ValueText(option).empty())
@@ -149,6 +151,7 @@ std::string OptionTerm(const Option& option) {
   const char* const more = option.is_list() && !option.one_value_each ? "..." : "";
   if (option.is_positional()) return DisplayName(option) + more;
   std::string term = absl::StrJoin(option.names(), ", ");
+  if (option.optional_value) absl::StrAppend(&term, "[=", option.value_name, "]");
   if (!option.is_flag()) absl::StrAppend(&term, " ", Placeholder(option), more);
   return term;
 }

@@ -3,10 +3,14 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <map>
+#include <string_view>
+#include <utility>
 #include <variant>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "admin/cli/syntax/arguments.h"
 #include "admin/cli/syntax/help.h"
 #include "admin/cli/syntax/option_value.h"
@@ -14,6 +18,7 @@
 #include "admin/session/advice.h"
 #include "slots/base/plain_text.h"
 #include "slots/base/status_macros.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -28,6 +33,24 @@ absl::Status PointingToHelp(const absl::Status& error, const CommandPath& path) 
                                         CommandName(path), " --help' for usage."));
 }
 
+// CLI11 gives a flag without a value as "true". A flag also takes the spellings of a boolean.
+absl::Status StoreChoices(const Option& option, const std::vector<std::string>& words) {
+  for (const std::string& word : words) {
+    std::vector<std::string> chosen = absl::StrSplit(word, ',');
+    if (bool all = false; absl::SimpleAtob(word, &all))
+      chosen = all ? option.choices : std::vector<std::string>();
+    for (const std::string& choice : chosen) RETURN_IF_ERROR(StoreValue(option, choice));
+  }
+  return absl::OkStatus();
+}
+
+// The words of redis-cli --cluster, and the subcommands that do their jobs.
+constexpr std::pair<std::string_view, std::string_view> kCounterparts[] = {
+    {"del-node", "remove-node"},
+    {"fix", "check"},
+    {"info", "status"},
+    {"set-timeout", "config set"}};
+
 absl::Status UnknownCommand(const Subcommand& parent, const std::string& word) {
   std::vector<std::string> known;
   for (const Subcommand& command : parent.subcommands) {
@@ -35,7 +58,12 @@ absl::Status UnknownCommand(const Subcommand& parent, const std::string& word) {
     for (const Subcommand& inner : command.subcommands)
       known.push_back(absl::StrCat(command.name, " ", inner.name));
   }
-  return UsageError("there is no command " + QuotedArgument(word), DidYouMean(word, known));
+  std::string advice = DidYouMean(word, known);
+  for (const auto& [theirs, ours] : kCounterparts) {
+    if (word == theirs && std::ranges::count(known, ours) > 0)
+      advice = StrCat("For ", theirs, " of redis-cli --cluster, use slotmesh ", ours, ".");
+  }
+  return UsageError("there is no command " + QuotedArgument(word), advice);
 }
 
 absl::Status UnknownOption(const CommandPath& path, const std::string& word) {
@@ -91,6 +119,7 @@ class ArgumentParser {
 
   static const CLI::Option* Declare(const Option& option, CLI::App* app) {
     const std::string names = absl::StrJoin(option.spellings(), ",");
+    if (option.optional_value) return app->add_flag(names);
     if (bool* const* const flag = std::get_if<bool*>(&option.value))
       return *flag == nullptr ? app->add_flag(names) : app->add_flag(names, **flag);
     // CLI11 keeps a list option from taking the word that a required argument needs.
@@ -140,6 +169,10 @@ class ArgumentParser {
     if (words.empty())
       return option.required ? UsageError(name + " is required") : absl::OkStatus();
     parsed_.given.insert(name);
+    // CLI11 takes "--name=" for the plain flag, but it rather comes from an unset shell variable.
+    if (option.optional_value && std::ranges::count(scanned_.for_parser, name + "=") > 0)
+      return UsageError(name + ": the value is empty");
+    if (option.optional_value) return StoreChoices(option, words);
     if (option.is_flag()) return absl::OkStatus();
     if (option.is_list()) {
       std::get<std::vector<std::string>*>(option.value)->clear();

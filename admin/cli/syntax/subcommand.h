@@ -61,9 +61,12 @@ struct Option {
   // For a list that is the last option and the second positional argument: its words reach the
   // action unchanged, even if they start with a dash.
   bool verbatim = false;
+  // For a list with `choices`: the option alone stands for all of them, and takes no further word.
+  // "--name=a,b" gives only some.
+  bool optional_value = false;
 
   std::vector<std::string> names() const { return absl::StrSplit(name, ','); }
-  bool is_flag() const { return std::holds_alternative<bool*>(value); }
+  bool is_flag() const { return optional_value || std::holds_alternative<bool*>(value); }
   bool is_list() const { return std::holds_alternative<std::vector<std::string>*>(value); }
   bool is_positional() const { return !name.starts_with('-'); }
   // names() and the old name.

@@ -154,9 +154,11 @@ std::string FakeNode::Answer(const node::ReplyValue& request, bool* authenticate
   if (!options_.cluster_enabled) return "-ERR This instance has cluster support disabled\r\n";
   if (command == "CLUSTER INFO") return Bulk("cluster_enabled:1\r\ncluster_state:ok\r\n");
   if (command == "CLUSTER NODES") {
+    const bool is_fresh = std::ranges::all_of(
+        control_.data_.shards, [](const slots::ShardInfo& shard) { return shard.slots.empty(); });
     return Bulk(StrCat(TestNode(2).ToHex(), " 127.0.0.1:1@2 master - 0 0 2 connected\n",
                        options_.listed_id.ToHex(), " 127.0.0.1:", port_, "@", bus_port(),
-                       ",host myself,master - 0 0 1 connected 0-16383\n"));
+                       ",host myself,master - 0 0 1 connected", is_fresh ? "" : " 0-16383", "\n"));
   }
   return "-ERR unknown command\r\n";
 }

@@ -24,12 +24,13 @@ Json OptionRow(const Option& option) {
   return {{"term", OptionTerm(option)},
           {"help", option.help},
           {"positional", option.is_positional()},
-          {"ignored", option.is_flag() && std::get<bool*>(option.value) == nullptr},
+          {"ignored",
+           option.is_flag() && !option.optional_value && std::get<bool*>(option.value) == nullptr},
           {"default", option.shows_default ? ValueText(option) : ""},
           {"required", option.required},
           {"bounds", option.range && option.range->max < kUnbounded ? BoundsText(option) : ""},
           {"also", option.old_name},
-          {"choices", option.choices},
+          {"choices", option.optional_value ? std::vector<std::string>() : option.choices},
           {"needs", option.needs},
           {"excludes", option.excludes}};
 }

@@ -62,21 +62,22 @@ Option OwnMemberOption(std::string* member) {
 
 struct AcceptEmptyArguments {
   std::string member;
-  bool accept_data_loss = false;
 };
 
 int AcceptEmpty(const Invocation& cli, const AcceptEmptyArguments& args) {
   const auto session = ConnectToNamed(args.member, cli.connect, cli.environment);
   if (!session.ok()) return cli.Fail(session.status());
   wire::AcceptEmptyRequest request;
-  request.set_accept_data_loss(args.accept_data_loss);
+  SetConsent(cli.accepted, &request);
   if (cli.dry_run) return ShowDryRun(cli, *session->client, request);
   const auto reply = session->client->Call<wire::AcceptEmptyReply>(request);
   if (!reply.ok()) return cli.Fail(reply.status());
   if (reply->successor().empty()) {
-    cli.environment.out(cli.json
-                            ? FieldsJson({{"accepted", true}})
-                            : "The node serves its slots from now on, without what was in them.\n");
+    const char* const text =
+        reply->lacked_nothing()
+            ? "The node lacks no data, so there is nothing to do.\n"
+            : "The node serves its slots from now on, without what was in them.\n";
+    cli.environment.out(cli.json ? FieldsJson({{"accepted", true}}) : text);
     return kExitOk;
   }
   const std::string name =
@@ -93,10 +94,7 @@ Subcommand AcceptEmptyCommand() {
       .name = "accept-empty",
       .summary = "Let a node that lost its data serve its slots empty",
       .examples = {{"Give up the keys of a node whose disk was replaced", "accept-empty db2:7000"}},
-      .options = {OwnMemberOption(&args->member),
-                  {.name = "--accept-data-loss",
-                   .value = &args->accept_data_loss,
-                   .help = "Even if a replica still holds keys, which it then discards"}},
+      .options = {OwnMemberOption(&args->member)},
       .action = WithArguments(&AcceptEmpty, args),
   };
 }
@@ -287,7 +285,7 @@ std::vector<Subcommand> ViewCommands() {
        .examples = {{"List the ranges of the cluster in the profile prod", "slots --profile prod"}},
        .action = &Slots,
        .read_only = true},
-      WithDryRun(AcceptEmptyCommand()),
+      WithDryRun(MayLose({Loss::kLastCopy}, AcceptEmptyCommand())),
       {.name = "check",
        .summary = "Find what is wrong, and what to do about it",
        .examples = {{"Check from a script, which gets exit code 1 for errors", "check -o json"}},

@@ -13,6 +13,8 @@ tool:
       It never advises giving up a node that still answers or refuses the tool.
   call:
     - >-
+      A dry run does not check the command that you give.
+    - >-
       With several nodes, the exit code is 1 if the command fails on any of them.
   logs:
     - >-
@@ -25,6 +27,43 @@ tool:
     - >-
       `CLIENT PAUSE ALL` for more than 15 s ends the running command of a user who is no
       administrator.
+  remove-node:
+    - >-
+      Each subcommand with `--accept-data-loss` takes these names, separated by commas. `evictions`:
+      a node exceeds a memory limit. `stranded-keys`: a primary deletes keys of other shards' slots.
+      `last-copy`: a replica discards its copy although no other member has one as good.
+      `dead-shard`: a dead primary's slots are served empty. `recent-writes`: a replica that lacks
+      writes takes over. `backup-gap`: the continuous backup lacks the last writes. `node-keys`: a
+      node discards its own keys to join. `unsaved-keys`: a primary without replica and files
+      restarts. `destination-keys`: `--mirror` deletes what the source lacks.
+    - >-
+      A member of 0.2.0 knows no names, and refuses unless you give the plain option.
+    - >-
+      Only a process that was in sync at the removal can confirm its copy to the replica. If the
+      shard has restarted since, the replica keeps its keys until `FLUSHALL`. If the replica itself
+      restarts, it serves them as a cluster of its own, from which `import` can copy them.
+    - >-
+      In a cluster with a declared size, a member that was removed while it was down deletes its
+      keys at its next start without a confirmation, so that it can rejoin.
+    - >-
+      The wait for the last uploads of a continuous backup comes after the slots have moved. A dry
+      run foresees its failure only if the backup has been failing for a while.
+  replace-node:
+    - >-
+      A dry run cannot check whether the new node can take over.
+  reshard:
+    - >-
+      The claim on the layout covers `create`, `add-node`, `remove-node`, `drain`, `reshard`,
+      `rebalance` and `database move`. It does not cover `CLUSTER` commands, the automatic
+      balancer, a declared size, or a holder that does not answer within 2 seconds.
+  create:
+    - >-
+      With a profile's own nodes, the command writes the cluster's id to `NAME.cluster-id` beside
+      the profile. `CLUSTER INFO` shows it as `cluster_id`. Copy that file with the profile.
+      A user who may not run that command skips only nodes that are in no cluster.
+  dev down:
+    - >-
+      `--wipe` deletes only the folders that `dev up` has made, and names those that it keeps.
   dev up:
     - >-
       A restart runs `accept-empty` on all nodes, as `events` shows. That affects only a primary
@@ -32,16 +71,26 @@ tool:
   machine up:
     - >-
       By default, each node gets at least 1 GB, and cgroup limits count. Nodes are not pinned to
-      cores. A smaller share needs `--accept-data-loss`.
+      cores. A smaller share needs `--accept-data-loss=evictions`.
   machine stop:
     - >-
       `systemctl stop slotmesh.target` also stops the units that you have enabled by hand. Start
       those again yourself.
   rolling-restart:
     - >-
+      The wait for a member that the cluster cannot spare does not protect a shard with only one
+      member, or the quorum of fewer than three voters. It also skips a member that has not reached
+      a majority since its start.
+    - >-
+      While a member runs 0.1.0, it may keep its scripts to itself, and votes ignore
+      `cluster-machine`. It also refuses `auto`, the new default of `activedefrag`, so `config diff`
+      reports a difference.
+    - >-
       Synced writes do not pause, because a member first leaves its in-sync set. A hand-over waits
       up to 10 seconds plus one node timeout if the ledger has a new leader.
   recover-quorum:
+    - >-
+      A dry run does not compare the survivors' ledgers.
     - >-
       The command also refuses if a running voter rejects its secret or certificate. It waits up to
       7 seconds for leases to end, and up to 10 for the survivors to follow.
@@ -85,14 +134,12 @@ tool:
       downward API has that label by default only since Kubernetes 1.35.
   config set:
     - >-
+      A dry run cannot check the values of modules' settings and of some `tls-*` directives.
+    - >-
       The cluster accepts a `maxclients` that locks everybody out. `--bus` with the secret is the
       way back.
     - >-
       A node that is loading its data applies settings afterwards.
-  remove-node:
-    - >-
-      The wait for the last uploads of a continuous backup comes after the slots have moved, so a
-      dry run does not try it.
 
 commands:
   SERVERLOG:

@@ -6,6 +6,8 @@ tool:
       The tool reads a shard from its primary if no replica is ready within 5 seconds.
   backup start:
     - >-
+      A dry run cannot check the nodes' access to the repository.
+    - >-
       A shard takes a base early once its log exceeds both 64 MB and eight times its base. It does
       so at most 24 times within `--base-every`.
     - >-

@@ -26,6 +26,9 @@ tool:
       host's address.
     - >-
       Prometheus needs `ca.crt` and `prometheus.password` beside the generated configuration.
+    - >-
+      Once the cluster is formed, its folder has `prometheus.yml`, `alerts.yml` and `targets.yml`.
+      The command always rewrites the last, and the others only if you have not edited them.
   users import:
     - >-
       The command sets all users of the file in one change, and keeps the others. It reports a

@@ -184,13 +184,17 @@ absl::StatusOr<Proposing> ReplicaOf(ClusterState& state, Engine& engine,
 
 // CLUSTER REPLICATE NO ONE: a replica discards its data and becomes the primary of the empty shard
 // `fresh`. A primary stays as it is.
-absl::StatusOr<Proposing> Detach(ClusterState& state, Engine& engine, const slots::ShardId& fresh) {
-  const slots::ShardInfo* own = state.self_shard();
+absl::StatusOr<Proposing> Detach(const ClusterFamily& family, Engine& engine,
+                                 const slots::ShardId& fresh) {
+  const slots::ShardInfo* own = family.state->self_shard();
   // An earlier try was committed, although its answer was lost.
-  if (own != nullptr && own->id == fresh) RemoveAllKeys(engine);
-  if (own == nullptr || own->primary == state.self_id()) return Proposing();
-  return [&state, &engine, fresh](ControlLink::Done done) {
-    DetachReplica(state, engine, fresh, std::move(done));
+  if (own != nullptr && own->id == fresh)
+    return [&family, &engine](ControlLink::Done done) {
+      DiscardCopy(family, engine, std::move(done));
+    };
+  if (own == nullptr || own->primary == family.state->self_id()) return Proposing();
+  return [&family, &engine, fresh](ControlLink::Done done) {
+    DetachReplica(family, engine, fresh, std::move(done));
   };
 }
 
@@ -214,9 +218,7 @@ absl::StatusOr<Proposing> FirstEpoch(ClusterState& state, slots::Epoch epoch, bo
 absl::StatusOr<Proposing> Leave(const ClusterFamily& family, bool hard, Engine& engine) {
   ClusterState& state = *family.state;
   // `redis-cli --cluster del-node` resets a replica right after the others have forgotten it.
-  if (family.held_slots != nullptr && engine.keyspace.size() > 0 &&
-      family.held_slots->IsAboutToDropCopy(state.map(), *state.picture().decided,
-                                           state.self_id())) {
+  if (family.is_settling_copy != nullptr && family.is_settling_copy()) {
     return absl::AbortedError("This removed replica is about to discard its copy: try again");
   }
   const slots::ShardInfo* shard = state.self_shard();
@@ -242,15 +244,15 @@ absl::StatusOr<Proposing> Leave(const ClusterFamily& family, bool hard, Engine& 
   const absl::Status busy = CheckFenced(state, slots);
   if (!busy.ok()) return busy;
   if (slots.empty() || alone) {
-    return [&state, &engine, slots, hard, primary](ControlLink::Done done) {
+    return [&family, &state, &engine, slots, hard, primary](ControlLink::Done done) {
       state.SetFence(slots, Fence::kWrites);
-      state.link().Reset(hard, [&state, &engine, slots, primary, done](const absl::Status& status) {
-        state.Refresh();
-        state.LiftFence(slots);
-        // What a replica has is its primary's: on its own it begins with nothing.
-        if (status.ok() && !primary) RemoveAllKeys(engine);
-        done(status);
-      });
+      state.link().Reset(
+          hard, [&family, &state, &engine, slots, primary, done](const absl::Status& status) {
+            state.Refresh();
+            state.LiftFence(slots);
+            // What a replica has is its primary's: on its own it begins with nothing.
+            status.ok() && !primary ? DiscardCopy(family, engine, done) : done(status);
+          });
     };
   }
   return [&state, slots, hard, change = ledger::SlotsUnassigned{shard->id, shard->epoch, slots}](
@@ -493,8 +495,9 @@ void Replicate(CommandContext& ctx, Args args) {
   if (state == nullptr) return;
   if (args.size() == 4 && EqualsIgnoreCase(args[2], "NO") && EqualsIgnoreCase(args[3], "ONE")) {
     const slots::ShardId fresh = slots::ShardId::Random(ctx.random());
-    return ProposeOnceFormed(ctx, *state, [state, &engine = ctx.engine(), fresh](bool) {
-      return Detach(*state, engine, fresh);
+    const ClusterFamily& family = ctx.family<ClusterFamily>();
+    return ProposeOnceFormed(ctx, *state, [&family, &engine = ctx.engine(), fresh](bool) {
+      return Detach(family, engine, fresh);
     });
   }
   if (args.size() > 3) return ctx.reply().Error(errors::kSyntax);

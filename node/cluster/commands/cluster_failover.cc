@@ -88,12 +88,19 @@ void BeginFailover(const ClusterFamily& family, const FailoverWish& wish, Contro
   done(Refused("Master is down or failed, please use CLUSTER FAILOVER FORCE"));
 }
 
-void DetachReplica(ClusterState& state, Engine& engine, const slots::ShardId& fresh,
+void DiscardCopy(const ClusterFamily& family, Engine& engine, ControlLink::Done done) {
+  if (family.discard_copy != nullptr) return family.discard_copy(std::move(done));
+  RemoveAllKeys(engine);
+  done(absl::OkStatus());
+}
+
+void DetachReplica(const ClusterFamily& family, Engine& engine, const slots::ShardId& fresh,
                    ControlLink::Done done) {
+  ClusterState& state = *family.state;
   state.link().Propose(ledger::ShardCreated{fresh, {state.self_id(), state.link().boot()}},
-                       [&engine, done = std::move(done)](const absl::Status& status) {
-                         if (status.ok()) RemoveAllKeys(engine);
-                         done(status);
+                       [&family, &engine, done = std::move(done)](const absl::Status& status) {
+                         family.state->Refresh();
+                         status.ok() ? DiscardCopy(family, engine, done) : done(status);
                        });
 }
 

@@ -26,8 +26,10 @@ absl::Status CheckFailover(const ClusterFamily& family, const FailoverWish& wish
 // when its primary has been asked to make way. REQUIRES: CheckFailover() is OK.
 void BeginFailover(const ClusterFamily& family, const FailoverWish& wish, ControlLink::Done done);
 
-// Makes this replica the primary of the new, empty shard `fresh`, and then discards its keys.
-void DetachReplica(ClusterState& state, Engine& engine, const slots::ShardId& fresh,
+// See ClusterFamily::discard_copy.
+void DiscardCopy(const ClusterFamily& family, Engine& engine, ControlLink::Done done);
+// Makes this replica the primary of the new, empty shard `fresh`, and then calls DiscardCopy().
+void DetachReplica(const ClusterFamily& family, Engine& engine, const slots::ShardId& fresh,
                    ControlLink::Done done);
 
 }  // namespace slotmesh::node

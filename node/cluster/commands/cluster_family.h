@@ -41,6 +41,11 @@ struct ClusterFamily {
   std::function<bool()> has_copy;
   // Keys of the shard on a replica without a copy, such as those of its own files. May be null.
   std::function<uint64_t()> held_keys;
+  // True while FormerCopy is about to decide whether this node keeps its keys. May be null.
+  std::function<bool()> is_settling_copy;
+  // Call once this replica has left its shard. Calls back with OK when its keys are gone, or with
+  // an error if it retains them. Null: no other member has to confirm, and they go at once.
+  std::function<void(std::function<void(absl::Status)>)> discard_copy;
   // What has gone over the bus between nodes. May be null.
   std::function<bus::TransportStats()> bus_stats;
   // Writes nodes.conf and waits for the disk. May be null.

@@ -8,6 +8,7 @@ cc_folder(
     deps = [
         "//node/cluster/link",
         "//node/cluster/serving",
+        "//node/keyspace",
         "//slots",
         "//slots/ledger",
         "@absl",

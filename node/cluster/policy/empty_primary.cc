@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/cluster/link/copy_state.h"
 #include "node/cluster/link/peers.h"
 #include "node/cluster/link/promotion.h"
 #include "slots/base/strings.h"
@@ -21,10 +22,11 @@ ReplicaCopies SurveyReplicas(const ClusterPicture& picture, const slots::ShardIn
       continue;
     }
     const uint64_t keys = peer->held_keys.value_or(0);
-    if (peer->replication_offset == 0 && keys == 0) continue;
+    const CopyState copy = CopyStateOf({peer->replication_offset, keys});
+    if (copy == CopyState::kNone) continue;
     if (!MayBePromotedUnasked(*picture.decided, shard, *picture.map->FindNode(id))) {
       copies.barred = id;
-    } else if (peer->replication_offset > 0) {
+    } else if (copy == CopyState::kCurrent) {
       copies.current = id;
     } else if (const std::pair rank(std::ranges::binary_search(shard.in_sync, id), keys);
                rank > best_rank) {
@@ -73,7 +75,7 @@ std::string EmptyPrimary::NoteWait(const slots::SlotMap& map, const ReplicaCopie
     return StrCat("This node restarted empty. The replica ", name,
                   " holds data, but may not take over by itself. To promote it, run 'slotmesh "
                   "failover ",
-                  name, " --force --accept-data-loss'.");
+                  name, " --force --accept-data-loss=recent-writes'.");
   }
   return StrCat("This node restarted empty and waits for the replica ", name,
                 ", which may hold a copy. Start that replica. If it is lost for good, run "

@@ -8,10 +8,10 @@ HeldSlots::Output HeldSlots::Step(const Input& input, absl::FunctionRef<Held()> 
   const slots::ShardInfo* own = input.map.ShardOf(input.self.node);
   if (own == nullptr) return {};
   const slots::LogId log = input.map.version().log;
+  has_kept_keys_ &= own->slots.empty() && input.map.data().nodes.size() == 1;
   if (input.map.data().nodes.size() > 1) {
     member_of_ = log;
-    copied_ = own->primary != input.self.node;
-    primary_up_ = input.primary_up;
+    was_replica_ = own->primary != input.self.node;
   }
   // A replica's keys are its primary's. A restarted primary first resumes its shard.
   if (own->primary != input.self.node) settled_ = true;
@@ -31,21 +31,15 @@ bool HeldSlots::HasLeft(const slots::SlotMap& map, const ledger::View& decided) 
          !decided.HasJoined(member_of_);
 }
 
-bool HeldSlots::IsAboutToDropCopy(const slots::SlotMap& map, const ledger::View& decided,
-                                  const slots::NodeId& self) const {
-  if (member_of_.is_zero() || !copied_ || !primary_up_) return false;
-  return map.FindNode(self) == nullptr || (HasLeft(map, decided) && map.assigned_slots() == 0);
-}
-
 HeldSlots::Output HeldSlots::Leave(const Input& input, const slots::ShardInfo& own,
                                    const Held& held) {
   Output out;
-  if (held.keys == 0 || !own.slots.empty()) return out;
-  out.drop_copy = copied_ ? primary_up_ : input.declared;
+  if (was_replica_ || held.keys == 0 || !own.slots.empty()) return out;
+  out.drop_copy = input.declared;
+  has_kept_keys_ = !out.drop_copy;
   if (out.drop_copy) {
     out.note = StrCat("This node is no member of its cluster any more: it removes its copy of ",
-                      Counted(held.keys, "key"),
-                      copied_ ? ", which its former primary has" : ", which is out of date");
+                      Counted(held.keys, "key"), ", which is out of date");
   } else {
     out.note =
         StrCat("This node is no member of its cluster any more, and still holds ",

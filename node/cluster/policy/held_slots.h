@@ -1,12 +1,11 @@
-// What becomes of keys that a primary has loaded from its files, or copied as a replica, in slots
-// that its shard does not own.
+// What becomes of keys that a primary has loaded from its files, in slots that its shard does not
+// own.
 //
 // A node that starts from the files of another server owns nothing yet: it claims the slots of its
 // keys, as Redis and Valkey do, so that they are served and no later step takes them for leftovers.
-// A replica that is taken out of its cluster removes its copy if the primary that it copied is
-// alive. So does a node that a declared cluster removed while it was down, so that it can rejoin.
-// In all other cases the keys stay, and the log says how many there are. A step machine of the
-// engine thread, without clock and I/O.
+// A node that a declared cluster removed while it was down removes its keys, so that it can rejoin.
+// former_copy.h decides for a running replica. In all other cases the keys stay, and the log says
+// how many there are. A step machine of the engine thread, without clock and I/O.
 #ifndef SLOTMESH_NODE_CLUSTER_POLICY_HELD_SLOTS_H_
 #define SLOTMESH_NODE_CLUSTER_POLICY_HELD_SLOTS_H_
 
@@ -36,7 +35,6 @@ class HeldSlots {
     const slots::SlotMap& map;
     const ledger::View& decided;  // That the map is of.
     ledger::NodeBoot self;
-    bool primary_up = false;  // Of this node's shard, as far as is known.
     int64_t now_ms = 0;
     bool declared = false;  // The cluster has a declared size, and this node is to rejoin it.
   };
@@ -55,10 +53,8 @@ class HeldSlots {
   // only where its answer matters.
   Output Step(const Input& input, absl::FunctionRef<Held()> find_held);
 
-  // True from the moment the map shows this replica's removal until Step() drops its copy.
-  bool IsAboutToDropCopy(const slots::SlotMap& map, const ledger::View& decided,
-                         const slots::NodeId& self) const;
-
+  // True if the node was removed while it was down, and has kept keys that it does not serve.
+  bool has_kept_keys() const { return has_kept_keys_; }
   // Slots that the node has claimed for the keys of its files. ADDSLOTS may name them again.
   const slots::SlotSet& claimed() const { return claimed_; }
 
@@ -67,10 +63,10 @@ class HeldSlots {
   Output Claim(const Input& input, const slots::ShardInfo& own, const Held& held);
   Output Leave(const Input& input, const slots::ShardInfo& own, const Held& held);
 
-  bool settled_ = false;     // The keys of the files are accounted for.
-  slots::LogId member_of_;   // Of the last cluster of several nodes; zero if there was none.
-  bool copied_ = false;      // There this node was a replica,
-  bool primary_up_ = false;  // and its primary was alive.
+  bool settled_ = false;      // The keys of the files are accounted for.
+  slots::LogId member_of_;    // Of the last cluster of several nodes; zero if there was none.
+  bool was_replica_ = false;  // In that cluster.
+  bool has_kept_keys_ = false;
   slots::SlotSet claimed_;
   int64_t next_ms_ = 0;
 };

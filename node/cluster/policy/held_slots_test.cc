@@ -59,7 +59,6 @@ class HeldSlotsTest : public ::testing::Test {
     return machine_.Step({.map = **map,
                           .decided = view_,
                           .self = Process('a'),
-                          .primary_up = primary_up_,
                           .now_ms = now_ms_,
                           .declared = declared_},
                          [this] {
@@ -70,15 +69,10 @@ class HeldSlotsTest : public ::testing::Test {
                          });
   }
 
-  bool IsAboutToDropCopy() {
-    return machine_.IsAboutToDropCopy(**slots::SlotMap::Build(view_.map), view_, Node('a'));
-  }
-
   HeldSlots machine_;
   ledger::View view_;
   std::string held_;
   bool declared_ = false;
-  bool primary_up_ = true;
   int64_t now_ms_ = 0;
 };
 
@@ -116,45 +110,18 @@ TEST_F(HeldSlotsTest, WaitsUntilARestartedPrimaryLeadsItsShard) {
   EXPECT_TRUE(Step().claim.has_value());
 }
 
-TEST_F(HeldSlotsTest, RemovedReplicaDropsItsCopyIfThePrimaryLives) {
+TEST_F(HeldSlotsTest, Safety61TheCopyOfARemovedReplicaIsNeitherClaimedNorDropped) {
   held_ = "0-9";
-  Be(LogOfDigit('1'), {{'a', ""}, {'b', "0-16383"}});
-  CopyOf('b');
-  EXPECT_FALSE(Step().drop_copy);
-  Be(LogOfDigit('2'), {{'a', ""}});
-  const HeldSlots::Output out = Step();
-  EXPECT_TRUE(out.drop_copy);
-  EXPECT_THAT(out.note, HasSubstr("100 keys"));
-  EXPECT_FALSE(out.claim.has_value());
-  EXPECT_FALSE(Step().drop_copy);
-}
-
-TEST_F(HeldSlotsTest, AnnouncesTheDropFromTheRemovalUntilTheNextStep) {
-  held_ = "0-9";
+  declared_ = true;
   Be(LogOfDigit('1'), {{'a', ""}, {'b', "0-16383"}});
   CopyOf('b');
   Step();
-  EXPECT_FALSE(IsAboutToDropCopy());
-  Be(LogOfDigit('2'), {});  // The node has not created its own shard yet.
-  EXPECT_FALSE(Step().drop_copy);
-  EXPECT_TRUE(IsAboutToDropCopy());
   Be(LogOfDigit('2'), {{'a', ""}});
-  EXPECT_TRUE(IsAboutToDropCopy());
-  EXPECT_TRUE(Step().drop_copy);
-  EXPECT_FALSE(IsAboutToDropCopy());
-}
-
-TEST_F(HeldSlotsTest, RemovedReplicaKeepsTheOnlyCopyAndSaysSo) {
-  held_ = "0-9";
-  Be(LogOfDigit('1'), {{'a', ""}, {'b', "0-16383"}});
-  CopyOf('b');
-  primary_up_ = false;
-  Step();
-  Be(LogOfDigit('2'), {{'a', ""}});
-  EXPECT_FALSE(IsAboutToDropCopy());
-  const HeldSlots::Output out = Step();
-  EXPECT_FALSE(out.drop_copy);
-  EXPECT_THAT(out.note, HasSubstr("still holds 100 keys"));
+  for (int step = 0; step < 2; ++step) {
+    const HeldSlots::Output out = Step();
+    EXPECT_FALSE(out.drop_copy);
+    EXPECT_FALSE(out.claim.has_value());
+  }
 }
 
 TEST_F(HeldSlotsTest, NodeThatADeclaredClusterRemovedWhileItWasDownDropsItsKeys) {

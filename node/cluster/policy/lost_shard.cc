@@ -6,6 +6,7 @@
 
 #include "node/cluster/link/peers.h"
 #include "node/cluster/link/promotion.h"
+#include "node/cluster/policy/count_keys.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -34,7 +35,7 @@ absl::Status CheckLost(const ClusterPicture& picture, const slots::NodeId& self,
     return absl::FailedPreconditionError(
         StrCat("the replica ", replica, " is alive and can take over from ", name,
                ". If it does not by itself, run 'slotmesh failover ", replica,
-               " --force --accept-data-loss'"));
+               " --force --accept-data-loss=recent-writes'"));
   }
   return absl::OkStatus();
 }
@@ -88,10 +89,16 @@ Step FreeReplicas(const ClusterPicture& picture, const slots::ShardInfo& shard) 
   return ledger::ReplicaAssigned{replica, home->id, home->epoch};
 }
 
+// A replica that has had no full sync yet may still hold the keys of its former shard.
+uint64_t OwnShardKeys(const ClusterState& state, const Engine& engine) {
+  const slots::ShardInfo* const shard = state.self_shard();
+  return shard == nullptr ? 0 : CountKeys(engine.keyspace, shard->slots);
+}
+
 void Continue(ClusterState& state, const Engine& engine, const slots::NodeId& node,
               int refusals_left, ControlLink::Done done) {
   const uint64_t own_keys =
-      engine.loading.active ? std::numeric_limits<uint64_t>::max() : engine.keyspace.size();
+      engine.loading.active ? std::numeric_limits<uint64_t>::max() : OwnShardKeys(state, engine);
   absl::StatusOr<Step> step = NextStepToGiveUp(state.picture(), state.self_id(), own_keys, node);
   if (!step.ok() || !step->has_value()) return done(step.status());
   state.link().Propose(**std::move(step), [&state, &engine, node, refusals_left,

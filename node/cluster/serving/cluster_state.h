@@ -98,6 +98,7 @@ class ClusterState {
   const PeerHealth* FindPeer(const slots::NodeId& node) const;
   // It was a member in a map seen here, and is none any more (the last kForgottenMax are known).
   bool WasForgotten(const slots::NodeId& node) const;
+  bool HasSeenRemoval() const { return !forgotten_.empty(); }
 
   // cluster_state, and why it is not ok.
   bool ok() const { return down_reason_.empty(); }

@@ -34,6 +34,11 @@ bool SyncedWrites::Excuse(const slots::NodeId& replica) {
   return true;
 }
 
+void SyncedWrites::WithdrawExcuse(const slots::NodeId& replica) {
+  const auto is_its_excuse = [&](const auto& excuse) { return excuse.first.node == replica; };
+  if (std::erase_if(excused_until_ms_, is_its_excuse) > 0) OnPicture();
+}
+
 InSync::Decided SyncedWrites::Decided() const {
   InSync::Decided decided;
   const slots::ShardInfo* shard = state_.self_shard();

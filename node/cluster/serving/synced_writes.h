@@ -43,6 +43,8 @@ class SyncedWrites : public ReplySafety, public ReplicaWatcher {
   // then. Its process stays out for kExcusedMillis. Returns false, and does nothing, unless this is
   // the primary of a synced shard that can accept writes without that member of its set.
   bool Excuse(const slots::NodeId& replica);
+  // The replica does not stop after all, and may return to the set at once.
+  void WithdrawExcuse(const slots::NodeId& replica);
   // From a timer.
   void Tick();
 

@@ -1,0 +1,59 @@
+#include "admin/operations/write_minimum.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "absl/strings/numbers.h"
+#include "admin/diagnosis/finding.h"
+#include "admin/operations/operation.h"
+#include "slots/base/strings.h"
+
+namespace slotmesh::admin {
+namespace {
+
+struct WriteMinimum {
+  std::string_view directive;
+  size_t primaries_counted;  // 1 if the primary's own copy counts towards the value.
+  std::string_view writes;
+};
+constexpr WriteMinimum kWriteMinimums[] = {{"min-in-sync", 1, "synced writes"},
+                                           {"min-replicas-to-write", 0, "writes"},
+                                           {"min-slaves-to-write", 0, "writes"}};
+
+std::vector<std::string> PrimariesWithFewerCopies(const ClusterView& view, size_t counted,
+                                                  size_t needed) {
+  const auto is_online = [&](const slots::NodeId& id) {
+    return view.StateOf(id).health == NodeHealth::kOnline;
+  };
+  std::vector<std::string> names;
+  for (const slots::ShardInfo& shard : view.map->data().shards) {
+    const size_t copies = counted + std::ranges::count_if(shard.replicas, is_online);
+    if (!shard.slots.empty() && copies < needed)
+      names.push_back(PrimaryAddress(*view.map, shard.id));
+  }
+  std::ranges::sort(names);
+  return names;
+}
+
+}  // namespace
+
+std::vector<std::string> WarningsOfWriteMinimum(const ClusterView& view,
+                                                const std::vector<node::SharedEdit>& edits) {
+  std::vector<std::string> warnings;
+  for (const node::SharedEdit& edit : edits) {
+    for (const WriteMinimum& minimum : kWriteMinimums) {
+      size_t needed = 0;
+      if (edit.kind != node::SharedEdit::Kind::kSetSetting ||
+          !EqualsIgnoreCase(edit.name, minimum.directive) || !absl::SimpleAtoi(edit.value, &needed))
+        continue;
+      const auto names = PrimariesWithFewerCopies(view, minimum.primaries_counted, needed);
+      if (names.empty()) continue;
+      warnings.push_back(StrCat("warning: with ", minimum.directive, " ", needed, ", ",
+                                minimum.writes, " fail with NOREPLICAS on ", ListOfNames(names),
+                                ", for lack of replicas"));
+    }
+  }
+  return warnings;
+}
+
+}  // namespace slotmesh::admin
