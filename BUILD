@@ -30,6 +30,7 @@ test_suite(
         "//node/cluster/control:synced_sim_test",
         "//node/cluster/migration:move_sim_test",
         "//node/cluster/migration:crash_sim_test",
+        "//node/member:operator_search_sim_test",
         "//slots/ledger:ledger_sim_test",
         "//slots/ledger:slow_hosts_sim_test",
     ],

@@ -63,6 +63,9 @@ cc_testing(
     name = "testing",
     deps = [
         ":member",
+        "//admin/service:testing",
+        "//admin/view:testing",
+        "//node/cluster/control:testing",
         "//node/cluster/testing",
         "//node/replication:testing",
         "@gtest",
@@ -75,6 +78,7 @@ cc_tests(
         ":member",
         ":testing",
         "//admin/view:testing",
+        "//gossip/sim",
         "//node/engine:testing",
     ],
 )
