@@ -54,6 +54,9 @@ class KnownSequenceTest(SequenceTest):
     def test_the_current_replica_is_removed_beside_a_stale_one(self):
         self.follow(Plan("a stale replica", [("lose", 0)], ["remove-node"], seed=1))
 
+    def test_a_replica_without_a_link_is_asked_to_take_over(self):
+        self.follow(Plan("a stale replica", [("kill", 1), ("empty", 0)], ["failover"], seed=98))
+
     def test_create_names_a_member(self):
         self.follow(Plan("one replica", [], ["create"]))
 

@@ -152,9 +152,14 @@ class ClusterRehearsal : public admin::ClusterControl {
   }
 
   absl::Status Failover(bool force, bool accept_data_loss, absl::Duration) override {
-    const auto promote = [&family = member_.family, force, accept_data_loss]() -> Proposal {
+    const auto promote = [&family = member_.family, &env = member_.env, force,
+                          accept_data_loss]() -> Proposal {
       RETURN_IF_ERROR(
           CheckFailover(family, {.force = force, .accept_data_loss = accept_data_loss}));
+      // The real run asks the primary to make way through this link.
+      const PrimaryLink* const link = env.replication.link();
+      if (!force && (link == nullptr || !link->connected()))
+        return absl::FailedPreconditionError("this replica has no link to its primary");
       ClusterState& state = *family.state;
       RETURN_IF_ERROR(CheckCanDecide(state.picture()));
       const ledger::NodeBoot self{state.self_id(), state.link().boot()};
