@@ -9,7 +9,7 @@ from harness.outages import PERSISTENT, OutageTest
 from harness.process import attempt
 from harness.resp import RespError
 from harness.suite import slotmesh_only
-from harness.waits import node_timeout, wait_until
+from harness.waits import PATIENCE, node_timeout, wait_until
 
 SYNCED = {**PERSISTENT, "write-safety": "synced", "min-in-sync": 1}
 # The others then take a killed member for alive during a whole command.
@@ -156,7 +156,7 @@ class GuardTest(CopiesTest):
         second = self.add_replica(self.primary)
         self.primary.kill()
         removals = [threading.Thread(target=self.tool, kwargs={"node": asked},
-                                     args=("remove-node", node.address, "--role", "replica"))
+                                     args=("remove-node", node.address))
                     for node, asked in ((self.replica, self.other), (second, self.third))]
         for step in (threading.Thread.start, threading.Thread.join):
             for removal in removals:
@@ -205,7 +205,7 @@ class GuardTest(CopiesTest):
         primary = next(node for node in (self.primary, self.other, self.third)
                        if f"restarting {self.cluster.replica_of(node).address}" in output)
         # An excuse that nobody withdraws lasts for 30 s.
-        wait_until(lambda: primary.info("replication")["in_sync_copies"] == "2", 5,
+        wait_until(lambda: primary.info("replication")["in_sync_copies"] == "2", 20 / PATIENCE,
                    "the replica is back in the set")
 
     def test_the_keys_of_a_former_shard_are_no_copy(self):
