@@ -67,7 +67,7 @@ class Recovery:
         """False if the advice is to wait."""
         site = self._site
         text = f"{finding['text']} {finding['safe_step']} {finding['advice']}"
-        # That sentence cannot name a removed node, so the operator tries all.
+        # The advice cannot name a removed node, so the operator starts every stopped one.
         names_all = "retains its copy" in text or finding["state"] == "majority-away"
         revived = [node for node in site.nodes
                    if (names_all or node.address in text) and site.revive(node)]

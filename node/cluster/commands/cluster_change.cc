@@ -250,7 +250,7 @@ absl::StatusOr<Proposing> Leave(const ClusterFamily& family, bool hard, Engine& 
           hard, [&family, &state, &engine, slots, primary, done](const absl::Status& status) {
             state.Refresh();
             state.LiftFence(slots);
-            // What a replica has is its primary's: on its own it begins with nothing.
+            // A former replica starts empty, unless it may have its shard's last copy.
             status.ok() && !primary ? DiscardCopy(family, engine, done) : done(status);
           });
     };
