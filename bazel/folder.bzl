@@ -12,8 +12,6 @@ load("//bazel:linking.bzl", "code_of", "optimised_first")
 load("//bazel:optimisation.bzl", "COLD", "HOT", "LEVELS", "ONCE")
 load("//bazel/precompiled:options.bzl", "precompiled")
 
-# Larger groups save little more time, and make the edit of one source cost more.
-_SOURCES_MAX = 40
 _TEST_SOURCES_MAX = 24
 
 _PRIVATE = ["//visibility:private"]
@@ -100,7 +98,7 @@ def grouped_library(name, files, optimise, levels = {}, deps = [], testonly = No
     for level in LEVELS:
         chosen = [file for file in sources if levels.get(file, optimise).suffix == level.suffix]
         if chosen:
-            groups = grouped(name + level.suffix, chosen, _SOURCES_MAX)
+            groups = grouped(name + level.suffix, chosen, level.group_size)
             own = _compile(name, groups, deps, level, testonly, textual_hdrs = files)
             code_of(name = own + ".code", library = own, testonly = testonly, visibility = _PRIVATE)
             code.append(own + ".code")

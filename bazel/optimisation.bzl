@@ -2,10 +2,19 @@
 
 _COLD = ["-O1", "-mllvm=-inline-threshold=25", "-mllvm=-inlinehint-threshold=50"]
 
-def _level(suffix, copts, sanitized = _COLD):
-    """`suffix` ends the name of each library that is compiled at this level."""
+def _level(suffix, copts, sanitized = _COLD, group_size = 40):
+    """A level.
+
+    Args:
+      suffix: ends the name of each library that is compiled at this level.
+      copts: the options of an ordinary build.
+      sanitized: the options of a build with sanitizers.
+      group_size: the most sources that are compiled as one file. Larger groups save little more
+        time in the first build, and make the edit of one source cost more.
+    """
     return struct(
         suffix = suffix,
+        group_size = group_size,
         copts = select({
             "//bazel:optimised": copts,
             "//bazel:sanitized": sanitized,
@@ -21,8 +30,9 @@ HOTTEST = _level(".hottest", [
     "-mllvm=-inline-cold-callsite-threshold=150",
 ])
 
-# Code that runs for each request of some kind, or for each key.
-HOT = _level(".hot", [])
+# Code that runs for each request of some kind or for each key, and the protocols that the
+# simulations run for millions of steps. A source takes about a second, so the groups are small.
+HOT = _level(".hot", [], group_size = 16)
 
 # Code that runs for each tick or administrative request, and tests that compute much. Only small
 # functions are inlined, because -O1 alone saves little time.

@@ -38,6 +38,14 @@ precompiled_header(
 )
 
 precompiled_header(
+    name = "link",
+    deps = [
+        "//node/cluster/link",
+        "//slots/ledger",
+    ],
+)
+
+precompiled_header(
     name = "admin",
     deps = [
         "//admin/view",

@@ -1,4 +1,4 @@
-// The headers that most of node/cluster includes; see BUILD.
+// The files of link.cc, for the cluster code that also uses the engine; see BUILD.
 
 #include "node/cluster/link/peers.h"
 #include "slots/ledger/required_modules.h"

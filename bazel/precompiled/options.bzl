@@ -1,17 +1,20 @@
 """What a target needs to start each source with a precompiled header; see BUILD."""
 
 # The header of each package. The first matching prefix decides. A package cannot use a header that
-# depends on it.
+# depends on it. It recompiles whenever a file of its header changes, so only packages that include
+# node/engine/engine.h themselves use "engine" and the headers that extend it.
 _HEADERS = [
     ("member", ("node/member", "node/app")),
     ("headers", ("admin/cli/syntax",)),
     ("tool", ("admin/service", "admin/session", "admin/cli")),
-    ("cluster", ("admin/load", "admin/view", "node/backup", "node/load")),
+    ("link", ("admin/load", "admin/view")),
     ("admin", ("admin",)),
-    ("engine", ("node/cluster/link",)),
-    ("cluster", ("node/cluster/",)),
+    ("headers", ("node/cluster/link",)),
+    ("link", ("node/cluster/all_nodes", "node/cluster/control", "node/cluster/driver")),
+    ("link", ("node/cluster/offers", "node/cluster/pubsub")),
+    ("cluster", ("node/cluster/", "node/backup", "node/load")),
     ("engine", ("node/dispatch", "node/commands", "node/persist", "node/replication")),
-    ("headers", ("modules/sdk",)),
+    ("headers", ("modules/sdk", "modules/runtime")),
     ("engine", ("node/net", "node/process", "functions", "modules")),
     ("headers", ("",)),
 ]
@@ -20,8 +23,9 @@ _HEADERS = [
 _PARENTS = {
     "engine": "headers",
     "cluster": "engine",
-    "admin": "cluster",
-    "member": "admin",
+    "member": "cluster",
+    "link": "headers",
+    "admin": "link",
     "tool": "admin",
 }
 
