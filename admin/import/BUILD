@@ -1,4 +1,4 @@
-load("//bazel:folder.bzl", "cc_folder", "cc_tests")
+load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
 
 cc_folder(
     name = "import",
@@ -21,7 +21,12 @@ cc_folder(
     ],
 )
 
+cc_testing(
+    name = "testing",
+    deps = [":import"],
+)
+
 cc_tests(
     name = "unit_tests",
-    deps = [":import"],
+    deps = [":testing"],
 )

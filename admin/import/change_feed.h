@@ -5,32 +5,26 @@
 #define SLOTMESH_ADMIN_IMPORT_CHANGE_FEED_H_
 
 #include <optional>
-#include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/time/time.h"
-#include "admin/import/patient_client.h"
+#include "admin/import/copy_source.h"
+#include "admin/import/source_connection.h"
 
 namespace slotmesh::admin {
 
-struct KeyChanges {
-  std::vector<std::string> names;  // In any database.
-  // Any key may have changed: a database was flushed or swapped, or whole slots have moved.
-  bool all = false;
-};
-
 class ChangeFeed {
  public:
-  // With `only`, the server is a single port, which tracks only the shard of that database.
-  ChangeFeed(PatientClient client, std::optional<int> only)
-      : client_(std::move(client)), only_(only) {}
+  // With `whole_database`, the server is a single port, which tracks only the shard of that
+  // database.
+  ChangeFeed(SourceConnection client, std::optional<int> whole_database)
+      : client_(std::move(client)), whole_database_(whole_database) {}
 
-  // Call one of these first. The first uses RESP3, and works behind proxies and load balancers. The
-  // second uses RESP2 and REDIRECT, and lasts only while `tracker` stays connected.
+  // Call one of these first. TrackItself() uses RESP3, and works behind proxies and load balancers.
+  // TrackThrough() uses RESP2 and REDIRECT, and lasts only while `tracker` stays connected.
   absl::Status TrackItself();
-  absl::Status TrackThrough(PatientClient& tracker);
+  absl::Status TrackThrough(SourceConnection& tracker);
 
   // Adds the changes that have arrived. Waits up to `wait` for the first.
   absl::Status Poll(absl::Duration wait, KeyChanges* changes);
@@ -42,8 +36,8 @@ class ChangeFeed {
  private:
   absl::Status RoundTrip(KeyChanges* changes);
 
-  PatientClient client_;
-  const std::optional<int> only_;
+  SourceConnection client_;
+  const std::optional<int> whole_database_;
 };
 
 }  // namespace slotmesh::admin

@@ -19,8 +19,8 @@ namespace slotmesh::admin {
 // Gets the number of keys so far. Calls come from several threads, and do not overlap.
 using OnKeysCompared = absl::FunctionRef<void(uint64_t)>;
 
-// Reads a key that differs again after a moment, before it counts it. Of more than 100,000 such
-// keys, the rest count at once.
+// A key that differs is read again after a pause, and counts only if it still differs. Beyond
+// 100,000 such keys, the rest count at once.
 absl::StatusOr<Differences> FindDifferences(KeyComparer& comparer, const KeyComparer::Walk& walk,
                                             const ReadEnvironment& environment,
                                             OnKeysCompared on_progress);

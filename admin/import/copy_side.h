@@ -1,5 +1,6 @@
-// CopySide knows where the keys of a source or a destination are: on one server, on the primaries
-// of a cluster, or in the whole databases behind a single port.
+// A copy or a comparison has two sides, the source and the destination. Each can be one server, the
+// primaries of a cluster, or the whole databases behind a single port. CopySide finds out which it
+// is, and presents all three kinds as a list of parts.
 //
 // Blocking and thread-compatible. It holds no connection, so each thread can have its own copy.
 #ifndef SLOTMESH_ADMIN_IMPORT_COPY_SIDE_H_
@@ -13,7 +14,6 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "admin/import/source_map.h"
 #include "admin/resp/locate.h"
 #include "slots/slot_set.h"
 
@@ -26,9 +26,10 @@ class CopySide {
   // The keys that one tracking connection covers: those of a server, or of one whole database.
   struct Part {
     HostPort server;
-    std::optional<int> only;
+    std::optional<int> whole_database;
     slots::SlotSet slots;
-    slots::SlotSet arriving;  // Key by key.
+    // These move here key by key (CLUSTER SETSLOT), so the server has some of their keys.
+    slots::SlotSet importing;
 
     std::string name() const;
   };
@@ -46,23 +47,29 @@ class CopySide {
   const HostPort& seed() const { return seed_; }
   const OpenConnection& open() const { return open_; }
   const std::vector<Part>& parts() const { return parts_; }
-  // The seed is the first, if it is a primary.
+  // The servers that own slots. The seed comes first if it is one of them.
   std::vector<HostPort> Primaries() const;
-  // Asks for the databases that have keys.
+  // Asks the servers for the databases that have keys.
   absl::StatusOr<std::set<int>> Databases() const;
   // Asks whether another server has taken all slots of `server`.
   bool HasReplaced(const HostPort& server) const;
 
  private:
   CopySide(Kind kind, const HostPort& seed, const OpenConnection& open)
-      : kind_(kind), seed_(seed), open_(open), map_(seed, open) {}
+      : kind_(kind), seed_(seed), open_(open), last_responder_(seed) {}
   absl::Status FindWholeDatabases(bool probes);
+  // Asks all primaries except those in `unreachable`, which has addresses as text. UNAVAILABLE if
+  // no known server answers.
+  absl::Status FindShards(std::set<std::string> unreachable);
+  // One pass of FindShards(). Adds the servers that do not answer to *unreachable.
+  absl::Status QueryPrimaries(std::set<std::string>* unreachable);
 
   Kind kind_;
   HostPort seed_;
   OpenConnection open_;
-  SourceMap map_;
   std::vector<Part> parts_;
+  HostPort last_responder_;         // The next refresh of a cluster asks it first.
+  std::vector<HostPort> replicas_;  // They are asked if no primary answers.
 };
 
 }  // namespace slotmesh::admin

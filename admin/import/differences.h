@@ -25,9 +25,13 @@ struct Differences {
 
   // REQUIRES: the key differs, and was not added before.
   void Add(const ComparedKey& key) {
-    ++(key.match == KeyMatch::kMissing ? missing
-       : key.match == KeyMatch::kExtra ? extra
-                                       : differing);
+    if (key.match == KeyMatch::kMissing) {
+      ++missing;
+    } else if (key.match == KeyMatch::kExtra) {
+      ++extra;
+    } else {
+      ++differing;
+    }
     if (examples.size() < kExamplesMax) examples.push_back(key);
   }
   uint64_t keys() const { return missing + extra + differing; }

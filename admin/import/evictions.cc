@@ -25,10 +25,12 @@ std::map<std::string, uint64_t> CountEvictions(absl::Span<const HostPort> server
 uint64_t EvictionWatch::Poll(const CopySide& destination, const std::set<int>& databases) {
   const bool whole = destination.kind() == CopySide::Kind::kWholeDatabases;
   uint64_t most = 0;  // A sum would count the owner of two databases twice.
+  // Only a single port has different counters for different databases.
   for (const int database : whole ? databases : std::set<int>{0}) {
     Counters& counters = by_database_[database];
     for (const auto& [server, count] :
          CountEvictions(destination.Primaries(), destination.open(), database)) {
+      // A server's first reading is its baseline.
       uint64_t& last = counters.last.try_emplace(server, count).first->second;
       counters.evicted += count - std::min(count, last);  // A restart resets the counter.
       last = count;

@@ -13,8 +13,8 @@
 
 namespace slotmesh::admin {
 
-// The number of keys that each server has evicted so far. Lacks those that do not say. A single
-// port answers for the owner of `database`.
+// The number of keys that each server has evicted so far. Omits a server that does not report it. A
+// single port answers for the owner of `database`.
 std::map<std::string, uint64_t> CountEvictions(absl::Span<const HostPort> servers,
                                                const OpenConnection& open, int database = 0);
 
@@ -33,7 +33,7 @@ class EvictionWatch {
   std::map<int, Counters> by_database_;
 };
 
-// The sentence that reports them.
+// The message that reports evictions by the destination.
 std::string DescribeEvictions(uint64_t evicted);
 
 }  // namespace slotmesh::admin

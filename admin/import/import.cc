@@ -9,11 +9,10 @@
 
 #include "admin/import/copy_side.h"
 #include "admin/import/copy_verifier.h"
-#include "admin/import/echo_guard.h"
 #include "admin/import/evictions.h"
-#include "admin/import/identity.h"
 #include "admin/import/import_plan.h"
 #include "admin/import/library_copy.h"
+#include "admin/import/loop_checks.h"
 #include "admin/import/shard_copies.h"
 #include "admin/import/side_checks.h"
 #include "slots/base/status_macros.h"
@@ -56,7 +55,7 @@ class ImportRun {
   void SyncIndexes();
   absl::Status CheckEvictions();
   absl::Status CheckFirstCopyFits();
-  // Retries `step` for kSidePatience, because a primary of either side may be failing over.
+  // Retries `step` for kOutageTimeout, because a primary of either side may be failing over.
   absl::Status Retry(absl::FunctionRef<absl::Status()> step);
   // Follows the source's last evictions, and returns the keys that they do not explain.
   std::vector<ComparedKey> WithoutEvicted(std::vector<ComparedKey> unequal);
@@ -85,7 +84,7 @@ class ImportRun {
 
 absl::Status ImportRun::Begin() {
   absl::Status ready = source_.Refresh(/*probes=*/true);
-  if (ready.ok()) ready = CheckApart(source_, destination_, env_.now());
+  if (ready.ok()) ready = CheckUnrelated(source_, destination_, env_.now());
   if (ready.ok() && options_.verify && !options_.once) ready = CheckDestinationTracks();
   if (ready.ok() && options_.verify) ready = CheckSourceLink(source_);
   if (!ready.ok()) return ready;
@@ -174,8 +173,8 @@ absl::Status ImportRun::Maintain() {
 }
 
 KeyComparer::Options ImportRun::ComparerOptions() const {
-  return {env_, [&shared = copies_.shared()](int database, const std::string& name) {
-            return shared.IsSpared(database, name);
+  return {env_, [&context = copies_.context()](int database, const std::string& name) {
+            return context.IsSpared(database, name);
           }};
 }
 
@@ -191,18 +190,18 @@ bool ImportRun::Report() {
   absl::Time round_at = backlog.copied.small_keys;
   if (options_.verify) progress_.proof = Proof::kComparing;
   if (verifier_ != nullptr) {
-    verifier_->OnCopyProgress(backlog.copied, /*repairs=*/progress_.copying > 0);
+    verifier_->OnCopyProgress(backlog.copied, /*rescans=*/progress_.copying > 0);
     const CopyVerifier::Progress proof = verifier_->progress();
     round_at = std::min(round_at, proof.caught_up_at);
     progress_.compared = proof.compared;
-    progress_.differing = proof.suspects.differing;
-    progress_.differing_key = proof.suspects.example;
+    progress_.differing = proof.unverified.differing;
+    progress_.differing_key = proof.unverified.example;
     progress_.proof = progress_.differing > 0 ? Proof::kDiffering
                       : proof.complete        ? Proof::kReady
                                               : Proof::kComparing;
     // Comparing a key takes about as long as copying it.
-    progress_.time_to_end +=
-        CopyVerifier::kListenTime + backlog.time_to_end + backlog.time_per_key * proof.suspects.all;
+    progress_.time_to_end += CopyVerifier::kListenTime + backlog.time_to_end +
+                             backlog.time_per_key * proof.unverified.all;
   }
   progress_.stalled = env_.now() - round_at > kStallTime;
   if (progress_.stalled) progress_.lag = std::max(progress_.lag, env_.now() - round_at);
@@ -250,7 +249,7 @@ absl::Status ImportRun::CheckFirstCopyFits() {
 }
 
 absl::Status ImportRun::Retry(absl::FunctionRef<absl::Status()> step) {
-  const absl::Time end = env_.now() + kSidePatience;
+  const absl::Time end = env_.now() + kOutageTimeout;
   while (copies_.failure().ok()) {
     absl::Status done = step();
     if (done.ok() || absl::IsFailedPrecondition(done) || env_.now() > end) return done;
@@ -274,7 +273,7 @@ absl::Status ImportRun::End() {
   Report();
   result_.copied = progress_.copied;
   result_.changed = progress_.changed;
-  result_.copied_plainly = copies_.shared().copied_plainly.size();
+  result_.copied_plainly = copies_.context().read_with_commands.size();
   result_.tracked = copies_.tracks();
   if (options_.verify) {
     done = Verify();
@@ -292,7 +291,7 @@ absl::Status ImportRun::End() {
 
 std::vector<ComparedKey> ImportRun::WithoutEvicted(std::vector<ComparedKey> unequal) {
   if (std::ranges::count(unequal, KeyMatch::kExtra, &ComparedKey::match) == 0) return unequal;
-  KeyNames evicted;
+  KeyHashSet evicted;
   copies_.FollowEvictions(&evicted);
   std::erase_if(unequal, [&](const ComparedKey& key) {
     return key.match == KeyMatch::kExtra && evicted.Contains(key.database, key.name);

@@ -9,6 +9,7 @@
 #include "admin/import/index_info.h"
 #include "admin/import/source.h"
 #include "admin/resp/cause.h"
+#include "admin/view/poll.h"
 #include "node/resp/split_args.h"
 #include "slots/base/status_macros.h"
 
@@ -17,7 +18,7 @@ namespace {
 
 // A server lists only the databases that have keys. These are asked for indexes in any case.
 constexpr int kDatabasesAskedForIndexes = 16;
-constexpr absl::Duration kIndexPatience = absl::Seconds(30);
+constexpr absl::Duration kIndexTimeout = absl::Seconds(30);
 constexpr absl::Duration kIndexRetry = absl::Milliseconds(200);
 
 absl::StatusOr<node::ReplyValue> AskAboutIndex(RespClient& client,
@@ -33,6 +34,7 @@ absl::StatusOr<std::vector<std::string>> ReadDefinition(RespClient& client,
   return DefinitionOfInfo(name, info);
 }
 
+// An import copies the indexes twice, and must not repeat its sentences.
 void AddSentence(std::string sentence, std::vector<std::string>* sentences) {
   if (std::ranges::count(*sentences, sentence) == 0) sentences->push_back(std::move(sentence));
 }
@@ -74,7 +76,7 @@ absl::Status ReadAllIndexes(const CopySide& source, std::vector<node::StoredInde
     if (database != 0) {
       ASSIGN_OR_RETURN(const node::ReplyValue selected,
                        client.Ask({"SELECT", absl::StrCat(database)}));
-      if (selected.is_error()) continue;
+      if (selected.is_error()) continue;  // The server may have fewer databases.
     }
     ASSIGN_OR_RETURN(const node::ReplyValue list, AskAboutIndex(client, {"FT._LIST"}));
     for (const node::ReplyValue& name : list.elements) {
@@ -107,7 +109,7 @@ absl::StatusOr<bool> WriteIndex(const node::StoredIndex& index,
     ASSIGN_OR_RETURN(const std::vector<std::string> own, ReadDefinition(client, index.name()));
     same = own == index.record.words;
     if (same) {
-      commands.erase(commands.begin());
+      commands.erase(commands.begin());  // Drops FT.CREATE. The aliases may still be missing.
     } else if (options.replace) {
       commands.insert(commands.begin(), std::vector<std::string>{"FT.DROPINDEX", index.name()});
     } else {
@@ -119,6 +121,7 @@ absl::StatusOr<bool> WriteIndex(const node::StoredIndex& index,
   for (std::vector<std::string>& words : commands) {
     if (options.replace && words[0] == "FT.ALIASADD") words[0] = "FT.ALIASUPDATE";
     absl::Status done = AskAboutIndex(client, words).status();
+    // An earlier call may have added the alias to this index.
     const bool keeps_alias = same && absl::StrContains(ReplyIn(done), "Alias already exists");
     if (!done.ok() && !keeps_alias) return done;
   }
@@ -131,7 +134,7 @@ std::vector<node::StoredIndex> ReadIndexes(const CopySide& source, IndexReport* 
   std::vector<node::StoredIndex> indexes;
   std::vector<std::string> failures;
   if (const absl::Status read = ReadAllIndexes(source, &indexes, &failures); read.ok()) {
-    report->failures.clear();
+    report->failures.clear();  // The caller retries each index, which reports a failure again.
   } else {
     AddSentence(
         absl::StrCat("Search indexes may be missing, because the source does not list them: ",
@@ -156,11 +159,10 @@ std::string DescribeIndex(const node::StoredIndex& index,
 
 bool CopyIndex(const node::StoredIndex& index, const ClusterWriter::Environment& destination,
                IndexCopyOptions options, IndexReport* report) {
-  const absl::Time end = destination.now() + kIndexPatience;
-  absl::StatusOr<bool> created = WriteIndex(index, destination, options);
-  while (absl::IsUnavailable(created.status()) && destination.now() < end) {
-    destination.sleep(kIndexRetry);
+  absl::StatusOr<bool> created;
+  for (Poll poll(destination, kIndexTimeout, kIndexRetry); poll.Next();) {
     created = WriteIndex(index, destination, options);
+    if (!absl::IsUnavailable(created.status())) break;
   }
   if (!created.ok()) {
     const bool kept = options.may_keep && absl::IsAlreadyExists(created.status());

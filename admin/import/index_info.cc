@@ -83,6 +83,7 @@ void FlattenAttribute(const node::ReplyValue& list, InfoWords* flat) {
 absl::Status AppendAttribute(const node::ReplyValue& attribute, InfoWords* words) {
   InfoWords flat;
   FlattenAttribute(attribute, &flat);
+  // FT.CREATE needs these in this order: name and type, options with values, flags.
   std::map<std::string, std::string> head;
   InfoWords pairs;
   InfoWords flags;
@@ -101,8 +102,8 @@ absl::Status AppendAttribute(const node::ReplyValue& attribute, InfoWords* words
     if (IsAmong(option, {"IDENTIFIER", "ATTRIBUTE", "TYPE", "ALGORITHM"}) &&
         head.emplace(option, next).second)
       continue;
-    const bool is_figure = IsAmong(option, {"SIZE", "CAPACITY", "USER_INDEXED_MEMORY"});
-    if (!is_figure && !(option == "SEPARATOR" && next.empty()))
+    const bool is_statistic = IsAmong(option, {"SIZE", "CAPACITY", "USER_INDEXED_MEMORY"});
+    if (!is_statistic && !(option == "SEPARATOR" && next.empty()))
       pairs.insert(pairs.end(), {option, next});
   }
   if (!head.contains("IDENTIFIER") || !head.contains("ATTRIBUTE"))

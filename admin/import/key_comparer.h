@@ -1,7 +1,8 @@
 // KeyComparer reads keys on both sides of a copy and matches them. It writes nothing.
 //
-// Blocking and thread-compatible. A call runs on up to kLanesMax threads. Each key is read once, so
-// a key that changes meanwhile may seem to differ. A walk holds a KeyNames of the source's keys.
+// Blocking and thread-compatible. A call runs on up to kThreadsMax threads. Each key is read once,
+// so a key that changes meanwhile may seem to differ. A walk holds a KeyHashSet of the source's
+// keys.
 #ifndef SLOTMESH_ADMIN_IMPORT_KEY_COMPARER_H_
 #define SLOTMESH_ADMIN_IMPORT_KEY_COMPARER_H_
 
@@ -34,7 +35,7 @@ struct KeyScope {
 
 class KeyComparer {
  public:
-  static constexpr size_t kLanesMax = 8;
+  static constexpr size_t kThreadsMax = 8;
 
   struct Options {
     ReadEnvironment environment;
@@ -49,14 +50,14 @@ class KeyComparer {
     KeyScope scope = {.slots = slots::SlotSet::All()};
     bool extras_only = false;  // Reads only the keys that the source does not list.
   };
-  // Gets the keys of a batch that are not equal, large or streams, and the size of that batch. It
-  // also gets empty batches while nothing is compared. Calls do not overlap.
+  // Gets the size of a batch, and those of its keys that are unequal, large or streams. It also
+  // gets empty batches while nothing is compared. Calls do not overlap.
   using Sink = absl::FunctionRef<void(absl::Span<const ComparedKey> notable, size_t compared)>;
 
   // Borrows `rate`, which limits the reads of the source.
   KeyComparer(const CopySide& source, const CopySide& destination, ReadRate& rate, Options options);
 
-  // Gives newer layouts, so that no read waits for a server that has been replaced.
+  // Takes newer layouts, so that no read waits for a server that has been replaced.
   void SetSides(const CopySide& source, const CopySide& destination);
 
   // Compares the keys that either side lists. It may miss the keys of slots that move meanwhile.
@@ -66,9 +67,9 @@ class KeyComparer {
                        Sink sink);
 
  private:
-  // The readers of one thread.
-  struct Lane {
-    Lane(const CopySide& from, const CopySide& to, const ReadEnvironment& environment)
+  // One thread's connections to both sides.
+  struct Readers {
+    Readers(const CopySide& from, const CopySide& to, const ReadEnvironment& environment)
         : source(from, environment), destination(to, environment) {}
 
     SideReader source;
@@ -78,17 +79,18 @@ class KeyComparer {
   using Selector = absl::FunctionRef<bool(int database, const std::string& name)>;
 
   // Stops starting jobs at the first error, and returns it.
-  absl::Status RunJobs(size_t count, absl::FunctionRef<absl::Status(Lane&, size_t)> job);
+  absl::Status RunJobs(size_t count, absl::FunctionRef<absl::Status(Readers&, size_t)> job);
   // Lists the keys of `side` through `reader`, and compares those that `selects` accepts.
-  absl::Status WalkSide(const Walk& walk, const CopySide& side, SideReader Lane::*reader,
+  absl::Status WalkSide(const Walk& walk, const CopySide& side, SideReader Readers::*reader,
                         Selector selects, Sink sink);
-  absl::Status CompareOn(Lane& lane, int database, absl::Span<const std::string> names, Sink sink);
+  absl::Status CompareOn(Readers& lane, int database, absl::Span<const std::string> names,
+                         Sink sink);
   absl::Status Report(Sink sink, absl::Span<const ComparedKey> notable, size_t compared);
   bool IsSpared(int database, const std::string& name) const;
 
   const Options options_;
   ReadRate& rate_;
-  std::deque<Lane> lanes_;
+  std::deque<Readers> readers_;
   absl::Mutex sink_mutex_;
 };
 

@@ -1,10 +1,15 @@
 #include "admin/import/key_match.h"
 
+#include <algorithm>
+#include <cstdint>
 #include <initializer_list>
 #include <optional>
+#include <string>
+#include <string_view>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
-#include "admin/import/excess_digits.h"
+#include "absl/strings/str_format.h"
 #include "node/codec/dump.h"
 #include "node/codec/rdb_format.h"
 #include "node/codec/rdb_reader.h"
@@ -13,6 +18,7 @@
 #include "node/data/hyperloglog.h"
 #include "node/extensions/families.h"
 #include "node/json/json_type.h"
+#include "node/json/number_text.h"
 #include "node/types/hash.h"
 #include "node/types/load_value.h"
 #include "node/types/stream.h"
@@ -20,12 +26,58 @@
 namespace slotmesh::admin {
 namespace {
 
+// The digits of the mantissa, without leading and trailing zeros.
+std::string SignificantDigits(std::string_view number) {
+  std::string digits(number.substr(0, number.find_first_of("eE")));
+  std::erase_if(digits, [](char c) { return !absl::ascii_isdigit(c); });
+  digits.erase(digits.find_last_not_of('0') + 1);
+  digits.erase(0, digits.find_first_not_of('0'));
+  return digits;
+}
+
+// False if loading the number into a 64-bit integer or a double changes its digits.
+bool SurvivesLoading(std::string_view number) {
+  const std::optional<node::json::Value> loaded = node::json::ParseNumber(number);
+  if (!loaded.has_value()) return false;
+  char buffer[node::json::kNumberTextMax];
+  const std::string_view printed(buffer, node::json::FormatNumber(loaded->view(), buffer));
+  if (printed == number) return true;
+  const std::string digits = SignificantDigits(number);
+  // A double's spelling with 17 digits, such as 0.10000000000000001 for 0.1, loses nothing.
+  return digits == SignificantDigits(printed) ||
+         digits == SignificantDigits(absl::StrFormat("%.17g", loaded->view().number()));
+}
+
+// valkey-json stores the text of a number with any number of digits, but slotmesh and RedisJSON
+// round it. Returns a digest of the positions and digits of the numbers that would change, or 0 if
+// there are none. REQUIRES: valid JSON.
+uint64_t HashOfExcessDigits(std::string_view json) {
+  uint64_t hash = 0;
+  uint64_t ordinal = 0;
+  bool in_string = false;
+  for (size_t at = 0; at < json.size();) {
+    const char c = json[at];
+    if (in_string || (c != '-' && !absl::ascii_isdigit(c))) {
+      if (c == '"') in_string = !in_string;
+      at += c == '\\' ? 2 : 1;  // An escaped quote does not end a string.
+      continue;
+    }
+    const size_t end = std::min(json.find_first_not_of("0123456789+-.eE", at), json.size());
+    const std::string_view number = json.substr(at, end - at);
+    if (!SurvivesLoading(number)) hash += node::HashBytes(SignificantDigits(number), ordinal);
+    ++ordinal;
+    at = end;
+  }
+  return hash;
+}
+
 class ValueHasher final : public node::DigestSink {
  public:
   void Ordered(std::string_view part) override { hash_ = node::HashBytes(part, hash_); }
   void Unordered(std::initializer_list<std::string_view> parts) override {
     uint64_t element = 0;
     for (const std::string_view part : parts) element = node::HashBytes(part, element);
+    // Addition makes the digest independent of the order of the elements.
     hash_ += element;
   }
   void Numbers(std::initializer_list<uint64_t> numbers) {
@@ -67,6 +119,7 @@ uint64_t HashOfGroups(const node::Stream& stream) {
 ValueSummary SummariseObject(const node::Object& object, int64_t horizon_ms) {
   ValueSummary summary{.kind = object.type->kind()};
   ValueHasher hasher;
+  // A field that is about to expire may be gone on one side already, so it is left out.
   if (summary.kind == node::ValueKind::kHash) {
     summary.expires_whole = true;
     static_cast<const node::Hash&>(object).ForEach(
@@ -109,6 +162,7 @@ std::optional<ValueSummary> SummarisePayload(std::string_view payload, int64_t h
       value->type == node::RdbType::kModule2 && node::RdbReader(reader).Length(&type_id);
   const absl::StatusOr<node::Object*> object = node::LoadValue(
       value->type, reader, {.sanitize = true, .extension_types = &node::AllExtensionTypes()});
+  // The tool cannot load a foreign module's value, but can still compare its type.
   if (!object.ok() && !has_type_id) return std::nullopt;
   ValueSummary summary{.kind = node::ValueKind::kModule};
   if (object.ok()) {
@@ -116,6 +170,7 @@ std::optional<ValueSummary> SummarisePayload(std::string_view payload, int64_t h
     (*object)->type->Free(*object);
   }
   if (has_type_id) summary.module_type = node::TypeId::NameBits(type_id);
+  // Loading has rounded the numbers of a JSON document, so its text is examined too.
   if (has_type_id && object.ok()) {
     std::string scratch;
     if (const auto text = node::ReadJsonText(node::RdbReader(value->body), &scratch))
@@ -130,17 +185,19 @@ std::string_view WithoutDumpFooter(std::string_view payload) {
 }
 
 KeyMatch MatchValues(std::string_view source, std::string_view destination, int64_t horizon_ms) {
+  // The footer has the server's RDB version. Equal bodies need no decoding.
   if (WithoutDumpFooter(source) == WithoutDumpFooter(destination)) return KeyMatch::kEqual;
-  const std::optional<ValueSummary> wanted = SummarisePayload(source, horizon_ms);
-  const std::optional<ValueSummary> held = SummarisePayload(destination, horizon_ms);
-  if (!wanted.has_value() || !held.has_value()) return KeyMatch::kOtherValue;
-  if (wanted->module_type != held->module_type) return KeyMatch::kOtherType;
-  if (wanted->kind == node::ValueKind::kModule || held->kind == node::ValueKind::kModule)
+  const std::optional<ValueSummary> of_source = SummarisePayload(source, horizon_ms);
+  const std::optional<ValueSummary> of_destination = SummarisePayload(destination, horizon_ms);
+  if (!of_source.has_value() || !of_destination.has_value()) return KeyMatch::kOtherValue;
+  if (of_source->module_type != of_destination->module_type) return KeyMatch::kOtherType;
+  if (of_source->kind == node::ValueKind::kModule ||
+      of_destination->kind == node::ValueKind::kModule)
     return KeyMatch::kSameType;
-  if (wanted->kind != held->kind) return KeyMatch::kOtherType;
-  if (wanted->content != held->content) return KeyMatch::kOtherValue;
-  if (wanted->excess_digits != held->excess_digits) return KeyMatch::kRounded;
-  return wanted->groups == held->groups ? KeyMatch::kEqual : KeyMatch::kOtherGroups;
+  if (of_source->kind != of_destination->kind) return KeyMatch::kOtherType;
+  if (of_source->content != of_destination->content) return KeyMatch::kOtherValue;
+  if (of_source->excess_digits != of_destination->excess_digits) return KeyMatch::kRounded;
+  return of_source->groups == of_destination->groups ? KeyMatch::kEqual : KeyMatch::kOtherGroups;
 }
 
 // Between clocks that disagree, a copy keeps the remaining time instead of the deadline.
@@ -189,6 +246,7 @@ const char* KeyMatchName(KeyMatch match) {
 }
 
 KeyMatch MatchKey(const KeyReading& source, const KeyReading& destination, int64_t now_ms) {
+  // A key that is about to expire may be gone on one side, because the sides are read in turn.
   if (destination.payload.empty())
     return IsGoneSoon(source, now_ms) ? KeyMatch::kEqual : KeyMatch::kMissing;
   if (source.payload.empty())
@@ -196,6 +254,7 @@ KeyMatch MatchKey(const KeyReading& source, const KeyReading& destination, int64
   const KeyMatch match =
       MatchValues(source.payload, destination.payload, ExpiryHorizon(source, now_ms));
   if (match == KeyMatch::kOtherType || match == KeyMatch::kOtherValue) return match;
+  // Another deadline outranks the remaining results, of which some do not count as differences.
   return HaveSameDeadline(source, destination) ? match : KeyMatch::kOtherDeadline;
 }
 

@@ -1,4 +1,4 @@
-// Decides whether two servers hold the same for one key.
+// Decides whether a key has the same value and deadline on two servers.
 //
 // Equal values may have different DUMP payloads, so payloads that differ are decoded and compared
 // by a 64-bit digest. Unlike DEBUG DIGEST-VALUE, it covers a stream's groups and pending entries,

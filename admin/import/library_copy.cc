@@ -54,12 +54,11 @@ absl::StatusOr<SourceLibraries> ReadSourceLibraries(absl::Span<const HostPort> s
                                                     const OpenConnection& open) {
   SourceLibraries all;
   for (const HostPort& server : servers) {
-    absl::StatusOr<RespClient> client = open(server);
-    if (!client.ok()) return client.status();
-    const absl::StatusOr<LibraryTexts> texts = ListLibraryTexts(server, *client);
-    if (!texts.ok()) return texts.status();
-    for (const auto& [name, code] : *texts) {
-      if (all.texts.try_emplace(name, code).first->second != code) all.disputed.insert(name);
+    ASSIGN_OR_RETURN(RespClient client, open(server));
+    ASSIGN_OR_RETURN(const LibraryTexts texts, ListLibraryTexts(server, client));
+    for (const auto& [name, code] : texts) {
+      const auto [first, is_new] = all.texts.try_emplace(name, code);
+      if (!is_new && first->second != code) all.disputed.insert(name);
     }
   }
   return all;
@@ -67,21 +66,20 @@ absl::StatusOr<SourceLibraries> ReadSourceLibraries(absl::Span<const HostPort> s
 
 absl::StatusOr<std::map<std::string, KeyMatch>> CompareLibraries(const CopySide& source,
                                                                  const CopySide& destination) {
-  const auto wanted = ReadSourceLibraries(source.Primaries(), source.open());
-  if (!wanted.ok()) return wanted.status();
+  ASSIGN_OR_RETURN(const auto wanted, ReadSourceLibraries(source.Primaries(), source.open()));
   std::map<std::string, KeyMatch> differences;
   for (const HostPort& primary : destination.Primaries()) {
-    absl::StatusOr<SourceLibraries> held = ReadSourceLibraries({primary}, destination.open());
-    if (!held.ok()) return held.status();
-    for (const auto& [name, code] : wanted->texts) {
-      const auto same = held->texts.extract(name);
+    ASSIGN_OR_RETURN(SourceLibraries installed, ReadSourceLibraries({primary}, destination.open()));
+    for (const auto& [name, code] : wanted.texts) {
+      const auto same = installed.texts.extract(name);
       if (same.empty()) {
         differences[name] = KeyMatch::kMissing;
       } else if (same.mapped() != code) {
         differences[name] = KeyMatch::kOtherValue;
       }
     }
-    for (const auto& [name, code] : held->texts) differences[name] = KeyMatch::kExtra;
+    // The loop above has extracted every library that the source has.
+    for (const auto& [name, code] : installed.texts) differences[name] = KeyMatch::kExtra;
   }
   return differences;
 }
@@ -95,22 +93,20 @@ absl::Status LibraryCopy::Check(const LibraryTexts& wanted) {
 
 absl::Status LibraryCopy::Sync(const LibraryTexts& wanted) {
   if (wanted.empty() && copied_.empty()) return absl::OkStatus();
-  const absl::StatusOr<std::vector<HostPort>> addresses = writer_.Primaries();
-  if (!addresses.ok()) return addresses.status();
-  // With `cluster-functions no`, each primary has libraries of its own.
+  ASSIGN_OR_RETURN(const std::vector<HostPort> addresses, writer_.Primaries());
+  // With `cluster-functions no`, each primary has libraries of its own. All are inspected before
+  // the first change, so that a conflict changes nothing.
   std::vector<Primary> primaries;
-  for (const HostPort& address : *addresses) {
-    absl::StatusOr<Primary> primary = Inspect(address, wanted);
-    if (!primary.ok()) return primary.status();
-    primaries.push_back(*std::move(primary));
+  for (const HostPort& address : addresses) {
+    ASSIGN_OR_RETURN(Primary primary, Inspect(address, wanted));
+    primaries.push_back(std::move(primary));
   }
+  // The names are recorded first, so that a call after an error takes them for copies.
   for (const auto& [name, code] : wanted) copied_.insert(name);
   for (Primary& primary : primaries) {
     // Primaries that share their libraries have received the changes from the first one.
-    absl::StatusOr<LibraryTexts> held = ListLibraryTexts(primary.address, primary.client);
-    if (!held.ok()) return held.status();
-    primary.held = *std::move(held);
-    if (absl::Status updated = Update(primary, wanted); !updated.ok()) return updated;
+    ASSIGN_OR_RETURN(primary.installed, ListLibraryTexts(primary.address, primary.client));
+    RETURN_IF_ERROR(Update(primary, wanted));
   }
   std::erase_if(copied_, [&](const std::string& name) { return !wanted.contains(name); });
   return absl::OkStatus();
@@ -118,11 +114,9 @@ absl::Status LibraryCopy::Sync(const LibraryTexts& wanted) {
 
 absl::StatusOr<LibraryCopy::Primary> LibraryCopy::Inspect(const HostPort& address,
                                                           const LibraryTexts& wanted) const {
-  absl::StatusOr<RespClient> client = target_.open(address);
-  if (!client.ok()) return client.status();
-  const absl::StatusOr<LibraryTexts> held = ListLibraryTexts(address, *client);
-  if (!held.ok()) return held.status();
-  for (const auto& [name, code] : *held) {
+  ASSIGN_OR_RETURN(RespClient client, target_.open(address));
+  ASSIGN_OR_RETURN(const LibraryTexts installed, ListLibraryTexts(address, client));
+  for (const auto& [name, code] : installed) {
     const auto same = wanted.find(name);
     if (replace_ || copied_.contains(name) || same == wanted.end() || same->second == code) {
       continue;
@@ -131,13 +125,13 @@ absl::StatusOr<LibraryCopy::Primary> LibraryCopy::Inspect(const HostPort& addres
         absl::StrCat(target_.name, " has a different function library '", name,
                      "' already: with --replace it gets the source's code"));
   }
-  return Primary{address, *std::move(client)};
+  return Primary{address, std::move(client)};
 }
 
 absl::Status LibraryCopy::Update(Primary& primary, const LibraryTexts& wanted) const {
   for (const std::string& name : copied_) {
-    if (wanted.contains(name) || !primary.held.contains(name)) continue;
-    if (absl::Status deleted = Delete(primary, name); !deleted.ok()) return deleted;
+    if (wanted.contains(name) || !primary.installed.contains(name)) continue;
+    RETURN_IF_ERROR(Delete(primary, name));
   }
   // A function may have moved between libraries. Its old library then has to change first.
   while (true) {
@@ -145,19 +139,19 @@ absl::Status LibraryCopy::Update(Primary& primary, const LibraryTexts& wanted) c
     absl::Status clash;
     bool progressed = false;
     for (const auto& [name, code] : wanted) {
-      const auto held = primary.held.find(name);
-      if (held != primary.held.end() && held->second == code) continue;
+      const auto installed = primary.installed.find(name);
+      if (installed != primary.installed.end() && installed->second == code) continue;
       absl::Status loaded = Load(primary, name, code);
       if (!loaded.ok() && !absl::IsAlreadyExists(loaded)) return loaded;
       progressed = progressed || loaded.ok();
-      if (!loaded.ok() && primary.held.contains(name)) blocked.push_back(name);
+      if (!loaded.ok() && primary.installed.contains(name)) blocked.push_back(name);
       clash.Update(loaded);
     }
     if (clash.ok()) return clash;
     if (progressed) continue;
     if (blocked.size() < 2) return absl::FailedPreconditionError(clash.message());
     // Libraries that have exchanged functions block each other until one of them is deleted.
-    if (absl::Status deleted = Delete(primary, blocked[0]); !deleted.ok()) return deleted;
+    RETURN_IF_ERROR(Delete(primary, blocked[0]));
   }
 }
 
@@ -165,12 +159,13 @@ absl::Status LibraryCopy::Delete(Primary& primary, const std::string& name) cons
   const absl::StatusOr<node::ReplyValue> reply =
       AskForChange(primary.client, {"FUNCTION", "DELETE", name});
   if (!reply.ok()) return About(primary.address, reply.status());
+  // A library that is already gone is no error.
   if (reply->is_error() && CauseOf(*reply) != Cause::kNoSuchLibrary) {
     return LibraryError(
         absl::StrCat(target_.name, " does not delete the function library '", name, "'"),
         reply->text);
   }
-  primary.held.erase(name);
+  primary.installed.erase(name);
   return absl::OkStatus();
 }
 
@@ -180,7 +175,7 @@ absl::Status LibraryCopy::Load(Primary& primary, const std::string& name,
       AskForChange(primary.client, {"FUNCTION", "LOAD", "REPLACE", code});
   if (!reply.ok()) return About(primary.address, reply.status());
   if (!reply->is_error()) {
-    primary.held[name] = code;
+    primary.installed[name] = code;
     return absl::OkStatus();
   }
   absl::Status error = LibraryError(

@@ -56,7 +56,7 @@ class LibraryCopy {
   struct Primary {
     HostPort address;
     RespClient client;
-    LibraryTexts held;
+    LibraryTexts installed;
   };
 
   absl::StatusOr<Primary> Inspect(const HostPort& address, const LibraryTexts& wanted) const;

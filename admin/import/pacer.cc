@@ -6,6 +6,7 @@ namespace slotmesh::admin {
 
 void Pacer::OnCopied(absl::Time now, int database, const std::string& name, size_t bytes,
                      Cost cost) {
+  // A name stays paced while its key is large in any database.
   if (bytes < kLargeKeyBytes) {
     const auto known = large_.find(name);
     if (known == large_.end()) return;
@@ -16,6 +17,7 @@ void Pacer::OnCopied(absl::Time now, int database, const std::string& name, size
   LargeKey& key = large_[name];
   key.copy_times[database] = cost.copy;
   key.due = now + kWaitFactor * cost.dump;
+  // The first copy of a key is not charged, or the full copy would delay all later changes.
   if (key.busy) budget_free_at_ = std::max(budget_free_at_, now) + kWaitFactor * cost.dump;
 }
 
@@ -23,6 +25,7 @@ bool Pacer::Defer(const std::string& name, absl::Time since) {
   const auto known = large_.find(name);
   if (known == large_.end()) return false;
   known->second.busy = true;
+  // A key that waits already keeps its place, and the time of its oldest change.
   if (changed_since_.emplace(name, since).second) queue_.emplace(known->second.due, name);
   return true;
 }
@@ -33,7 +36,8 @@ absl::Time Pacer::NextDue() const {
 
 std::optional<std::string> Pacer::TakeDue(absl::Time now) {
   if (now < NextDue()) return std::nullopt;
-  std::string name = std::move(queue_.extract(queue_.begin()).value().second);
+  std::string name = queue_.begin()->second;
+  queue_.erase(queue_.begin());
   changed_since_.erase(name);
   return name;
 }

@@ -34,7 +34,7 @@ class Pacer {
 
   // Call after each copy of a key. `bytes` is 0 if the key does not exist.
   void OnCopied(absl::Time now, int database, const std::string& name, size_t bytes, Cost cost);
-  // True if the key is large. It then waits for its turn. It has changed after `since`.
+  // Call for a key that has changed after `since`. True if it is large, and so has been queued.
   bool Defer(const std::string& name, absl::Time since);
   // The time from which TakeDue() returns a key. Infinite if none waits.
   absl::Time NextDue() const;

@@ -12,7 +12,8 @@
 
 namespace slotmesh::admin {
 
-// All readers of a source share one. Thread-safe.
+// Limits the bytes per second of all readers of a source together. A reader pauses after each read,
+// because it cannot know the size of a batch before. Thread-safe.
 class ReadRate {
  public:
   static constexpr size_t kBatchBytesMax = 8 << 20;
@@ -34,6 +35,7 @@ class ReadRate {
  private:
   std::atomic<uint64_t> bytes_per_second_;
   absl::Mutex mutex_;
+  // The time at which the limit would have allowed all bytes so far.
   absl::Time paid_until_ ABSL_GUARDED_BY(mutex_) = absl::InfinitePast();
 };
 
@@ -46,7 +48,7 @@ class ReadBatchSize {
   void OnRead(size_t bytes, size_t wanted_bytes);
 
  private:
-  size_t keys_ = 64;
+  size_t keys_ = 64;  // It starts low, because the sizes of the values are not known yet.
 };
 
 }  // namespace slotmesh::admin

@@ -5,173 +5,198 @@
 
 #include "admin/import/key_match.h"
 #include "admin/import/side_reader.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
 
 constexpr absl::Duration kFinishPoll = absl::Milliseconds(200);
 
+// Within this distance, the verifier accepts two deadlines as equal.
 bool ClocksAgree(std::optional<absl::Duration> a, std::optional<absl::Duration> b) {
   return a.has_value() && b.has_value() &&
          absl::AbsDuration(*a - *b) <= absl::Milliseconds(kDeadlineSlackMillis);
 }
 
+class ClusterDestination final : public CopyDestination {
+ public:
+  explicit ClusterDestination(const ClusterWriter::Environment& cluster) : writer_(cluster) {}
+
+  absl::Status Write(std::vector<KeyState> states, const WriteOptions& options) override {
+    return writer_.Write(std::move(states), options);
+  }
+  absl::Status ForEachKey(int database, const KeyVisitor& visit) override {
+    return writer_.ForEachKey(database, visit);
+  }
+
+ private:
+  ClusterWriter writer_;
+};
+
 }  // namespace
 
 ShardCopies::ShardCopies(const ImportOptions& options, CopySide& source, ReadRate& rate)
-    : options_(options), source_(source), shared_{.rate = rate, .kind = source.kind()} {
-  shared_.open = [this](const HostPort& server, std::optional<int> only) {
-    return OpenSource(server, only);
+    : options_(options),
+      source_(source),
+      context_{.rate = rate,
+               .environment = {options.destination.now, options.destination.sleep},
+               .source_kind = source.kind()} {
+  context_.connect = [this](const HostPort& server, std::optional<int> whole_database) {
+    return OpenSource(server, whole_database);
   };
-  shared_.hand_over = [this](const HostPort& server, std::vector<std::string> keys) {
-    return HandOver(server, std::move(keys));
+  context_.forward_keys = [this](const HostPort& server, std::vector<std::string> keys) {
+    ForwardKeys(server, std::move(keys));
   };
-  shared_.slots_of = [this](const ShardCopy& copy) {
+  context_.slots_of = [this](const ShardCopy& copy) {
     absl::MutexLock lock(&mutex_);
     return SlotsOf(copy);
   };
 }
 
 absl::StatusOr<std::unique_ptr<Source>> ShardCopies::OpenSource(const HostPort& server,
-                                                                std::optional<int> only) {
-  auto source = Source::Open(server, {.open = options_.open_source,
-                                      .now = options_.destination.now,
-                                      .keeps_waiting = [this, server] { return Needs(server); },
-                                      .tracking = options_.tracking(),
-                                      .only = only});
-  if (!source.ok()) return source;
-  if (!(*source)->tracks()) tracks_ = false;
+                                                                std::optional<int> whole_database) {
+  const Source::Options options{.open = options_.open_source,
+                                .now = options_.destination.now,
+                                .keeps_waiting = [this, server] { return IsNeeded(server); },
+                                .tracking = options_.tracking(),
+                                .only = whole_database};
+  ASSIGN_OR_RETURN(std::unique_ptr<Source> source, Source::Open(server, options));
+  if (!source->tracks()) tracks_ = false;
   const auto agrees = [&](std::optional<absl::Duration> clock) {
-    return ClocksAgree(clock, (*source)->clock_ahead());
+    return ClocksAgree(clock, source->clock_ahead());
   };
-  if (!std::ranges::all_of(destination_clocks_, agrees)) return source;
-  if (absl::Status probed = (*source)->PreferDeadlines(); !probed.ok()) return probed;
+  // A remaining time grows by the delay of the copy. A deadline arrives exactly, but would expire
+  // the key too early or too late on a server with another clock.
+  if (std::ranges::all_of(destination_clocks_, agrees)) RETURN_IF_ERROR(source->PreferDeadlines());
   return source;
 }
 
-bool ShardCopies::Needs(const HostPort& server) {
+bool ShardCopies::IsNeeded(const HostPort& server) {
   absl::MutexLock lock(&mutex_);
-  return !shared_.ends && std::ranges::any_of(workers_, [&](const std::unique_ptr<Worker>& worker) {
-    return ToText(worker->copy->address()) == ToText(server) && !worker->slots.empty();
-  });
+  return !context_.stopping &&
+         std::ranges::any_of(workers_, [&](const std::unique_ptr<Worker>& worker) {
+           return ToText(worker->copy->address()) == ToText(server) && !worker->slots.empty();
+         });
 }
 
 absl::StatusOr<uint64_t> ShardCopies::Begin(const CopySide& destination,
                                             const std::set<int>& databases, CopyRules rules) {
-  shared_.rules = std::move(rules);
+  context_.rules = std::move(rules);
   for (const HostPort& primary : destination.Primaries()) {
     const auto server =
         Source::Open(primary, {destination.open(), options_.destination.now, [] { return false; }});
     if (server.ok()) destination_clocks_.push_back((*server)->clock_ahead());
   }
+  // Tracking on a single port covers only the shard of the selected database, so each database gets
+  // its own copy.
   const bool by_database = source_.kind() == CopySide::Kind::kWholeDatabases;
   for (const int database : databases) {
     AddDatabase(database);
     if (by_database)
-      begun_.emplace_back(CopySide::Part{source_.seed(), database, slots::SlotSet::All()}, nullptr);
+      connected_.emplace_back(CopySide::Part{source_.seed(), database, slots::SlotSet::All()},
+                              nullptr);
   }
   for (const CopySide::Part& part : source_.parts()) {
-    if (!by_database && !part.slots.empty()) begun_.emplace_back(part, nullptr);
+    if (!by_database && !part.slots.empty()) connected_.emplace_back(part, nullptr);
   }
   uint64_t keys = 0;
-  for (auto& [part, source] : begun_) {
-    absl::StatusOr<std::unique_ptr<Source>> opened = OpenSource(part.server, part.only);
-    if (!opened.ok()) return opened.status();
-    source = *std::move(opened);
-    const absl::StatusOr<uint64_t> count = source->CountKeys();
-    if (!count.ok()) return count.status();
-    keys += *count;
+  for (auto& [part, source] : connected_) {
+    ASSIGN_OR_RETURN(source, OpenSource(part.server, part.whole_database));
+    ASSIGN_OR_RETURN(const uint64_t count, source->CountKeys());
+    keys += count;
   }
   return keys;
 }
 
 void ShardCopies::Run() {
   absl::MutexLock lock(&mutex_);
-  for (auto& [part, source] : begun_) Add(part, std::move(source), /*scans=*/true);
-  begun_.clear();
+  for (auto& [part, source] : connected_) Add(part, std::move(source));
+  connected_.clear();
 }
 
-ShardCopies::Worker& ShardCopies::Add(const CopySide::Part& part, std::unique_ptr<Source> source,
-                                      bool scans) {
+ShardCopies::Worker& ShardCopies::Add(const CopySide::Part& part, std::unique_ptr<Source> source) {
   Worker& worker = *workers_.emplace_back(std::make_unique<Worker>());
   worker.slots = part.slots;
-  worker.copy = std::make_unique<ShardCopy>(part.server, part.only, std::move(source),
-                                            options_.destination, shared_);
-  Start(worker, scans);
+  worker.copy = std::make_unique<ShardCopy>(
+      part.server, part.whole_database, std::move(source),
+      std::make_unique<ClusterDestination>(options_.destination), context_);
+  worker.thread = std::thread([this, copy = worker.copy.get()] { Drive(*copy); });
   return worker;
 }
 
-void ShardCopies::Start(Worker& worker, bool scans) {
-  worker.thread = std::thread([this, scans, copy = worker.copy.get()] {
-    const absl::Status status = copy->Run(scans);
-    if (status.ok()) return;
-    absl::MutexLock lock(&mutex_);
-    if (failure_.ok()) failure_ = status;
-    shared_.ends = true;
-  });
+void ShardCopies::Drive(ShardCopy& copy) {
+  absl::Status status;
+  while (status.ok() && !copy.ended()) status = copy.Step();
+  if (status.ok()) return;
+  // The import cannot succeed without this server's keys, so all copies stop.
+  absl::MutexLock lock(&mutex_);
+  failure_.Update(status);
+  context_.stopping = true;
 }
 
 slots::SlotSet ShardCopies::SlotsOf(const ShardCopy& copy) const {
   for (const std::unique_ptr<Worker>& worker : workers_) {
-    if (worker->copy.get() == &copy) return worker->slots | worker->arriving;
+    if (worker->copy.get() == &copy) return worker->slots | worker->importing;
   }
   return {};
 }
 
-// One that has ended was of a server that had lost its slots.
+// A copy ends when its server loses its slots. The server needs a new one if it gets slots again.
 ShardCopies::Worker& ShardCopies::WorkerFor(const HostPort& server) {
   for (const std::unique_ptr<Worker>& worker : workers_) {
     if (!worker->copy->ended() && ToText(worker->copy->address()) == ToText(server)) return *worker;
   }
-  return Add({.server = server}, nullptr, /*scans=*/false);
+  return Add({.server = server}, nullptr);
 }
 
-absl::Status ShardCopies::HandOver(const HostPort& server, std::vector<std::string> keys) {
+void ShardCopies::ForwardKeys(const HostPort& server, std::vector<std::string> keys) {
   absl::MutexLock lock(&mutex_);
-  if (shared_.ends) return absl::OkStatus();
-  ++handed_;
-  WorkerFor(server).copy->Hand(std::move(keys));
-  return absl::OkStatus();
+  if (context_.stopping) return;  // Stop() would not join the thread of a new worker.
+  ++forwards_;
+  WorkerFor(server).copy->AddForwardedKeys(std::move(keys));
 }
 
-// A server's copy takes its new slots once the previous owner's copy has written what it read.
-bool ShardCopies::Take(const CopySide::Part& shard) {
-  Worker& own = WorkerFor(shard.server);
-  const slots::SlotSet come = shard.slots - own.slots;
-  const slots::SlotSet arriving = shard.arriving - own.arriving;
-  own.arriving = shard.arriving;
-  own.copy->CopySlots(arriving, nullptr);
-  if (come.empty()) return !arriving.empty();
-  slots::SlotSet from_nobody = come;
-  for (const std::unique_ptr<Worker>& worker : workers_) {
-    const slots::SlotSet from_it = worker->slots & come;
-    if (worker.get() == &own || from_it.empty()) continue;
-    own.copy->CopySlots(from_it, worker->copy.get());
-    worker->slots -= from_it;
-    from_nobody -= from_it;
-    if (worker->slots.empty()) worker->copy->CheckRole();
+bool ShardCopies::AssignSlots(const CopySide::Part& shard) {
+  Worker& owner = WorkerFor(shard.server);
+  const slots::SlotSet gained = shard.slots - owner.slots;
+  const slots::SlotSet newly_importing = shard.importing - owner.importing;
+  owner.importing = shard.importing;
+  // Some keys of an importing slot may have arrived before the server was tracked.
+  owner.copy->RescanSlots(newly_importing, nullptr);
+  if (gained.empty()) return !newly_importing.empty();
+  slots::SlotSet without_previous_owner = gained;
+  for (const std::unique_ptr<Worker>& previous : workers_) {
+    const slots::SlotSet moved = previous->slots & gained;
+    if (previous.get() == &owner || moved.empty()) continue;
+    owner.copy->RescanSlots(moved, previous->copy.get());
+    previous->slots -= moved;
+    without_previous_owner -= moved;
+    // A failover takes all slots, and leaves the server a replica.
+    if (previous->slots.empty()) previous->copy->CheckRole();
   }
-  own.copy->CopySlots(from_nobody, nullptr);
-  own.slots |= come;
+  owner.copy->RescanSlots(without_previous_owner, nullptr);
+  owner.slots |= gained;
   return true;
 }
 
 absl::StatusOr<bool> ShardCopies::FollowLayout() {
   if (source_.kind() == CopySide::Kind::kServer) return false;
   const absl::Time now = options_.destination.now();
-  if (absl::Status refreshed = source_.Refresh(/*probes=*/shared_.round > 0); !refreshed.ok()) {
-    if (!silent_since_.has_value()) silent_since_ = now;
-    if (now - *silent_since_ > kSidePatience) return refreshed;
+  // The cut-over must not overlook a whole database whose owner does not answer.
+  const bool probes = context_.cutover_round > 0;
+  if (absl::Status refreshed = source_.Refresh(probes); !refreshed.ok()) {
+    if (!layout_unknown_since_.has_value()) layout_unknown_since_ = now;
+    if (now - *layout_unknown_since_ > kOutageTimeout) return refreshed;
     return false;
   }
-  silent_since_.reset();
+  layout_unknown_since_.reset();
   bool moved = false;
   absl::MutexLock lock(&mutex_);
   for (const CopySide::Part& part : source_.parts()) {
-    if (!part.only.has_value()) {
-      moved = Take(part) || moved;
-    } else if (AddDatabase(*part.only)) {
-      Add(part, nullptr, /*scans=*/false);
+    if (!part.whole_database.has_value()) {
+      if (AssignSlots(part)) moved = true;
+    } else if (AddDatabase(*part.whole_database)) {
+      Add(part, nullptr);
       moved = true;
     }
   }
@@ -179,13 +204,13 @@ absl::StatusOr<bool> ShardCopies::FollowLayout() {
 }
 
 bool ShardCopies::AddDatabase(int database) {
-  absl::MutexLock lock(&shared_.mutex);
-  return shared_.databases.insert(database).second;
+  absl::MutexLock lock(&context_.mutex);
+  return context_.databases.insert(database).second;
 }
 
 std::set<int> ShardCopies::databases() {
-  absl::MutexLock lock(&shared_.mutex);
-  return shared_.databases;
+  absl::MutexLock lock(&context_.mutex);
+  return context_.databases;
 }
 
 std::vector<std::string> ShardCopies::late_keys() {
@@ -196,12 +221,13 @@ std::vector<std::string> ShardCopies::late_keys() {
   return names;
 }
 
-void ShardCopies::FollowEvictions(KeyNames* evicted) {
+void ShardCopies::FollowEvictions(KeyHashSet* evicted) {
   std::vector<ShardCopy*> copies;
   {
     absl::MutexLock lock(&mutex_);
     for (const std::unique_ptr<Worker>& worker : workers_) copies.push_back(worker->copy.get());
   }
+  // A copy may call back into this object, so mutex_ is not held.
   for (ShardCopy* copy : copies) copy->FollowEvictions(evicted).IgnoreError();
 }
 
@@ -222,16 +248,18 @@ CopyBacklog ShardCopies::Report(ImportProgress* progress) {
     all.keys += one.keys;
     all.copied.small_keys = std::min(all.copied.small_keys, one.copied.small_keys);
     all.copied.large_keys = std::min(all.copied.large_keys, one.copied.large_keys);
+    // The copies work in parallel, so the slowest one decides.
     all.time_to_end = std::max(all.time_to_end, one.time_to_end);
     all.time_per_key = std::max(all.time_per_key, one.time_per_key);
   }
-  progress->copied = shared_.copied;
-  progress->changed = shared_.changed;
+  progress->copied = context_.copied;
+  progress->changed = context_.changed;
   progress->behind = all.keys;
   progress->lag = all.keys == 0 ? absl::ZeroDuration() : now - all.copied.large_keys;
+  // Finish() sleeps once before it looks at the copies.
   progress->time_to_end = all.time_to_end + kFinishPoll;
-  absl::MutexLock shared_lock(&shared_.mutex);
-  progress->busy_keys = shared_.busy_keys;
+  absl::MutexLock context_lock(&context_.mutex);
+  progress->busy_keys = context_.busy_keys;
   return all;
 }
 
@@ -242,39 +270,43 @@ bool ShardCopies::AllFinished(int round) {
   });
 }
 
+// A copy that has finished can get more work: a key that another copy forwards, or a slot that
+// moves. So the rounds repeat until one passes without either.
 absl::Status ShardCopies::Finish(absl::FunctionRef<void()> report) {
-  bool settled = false;
-  uint64_t handed = 0;
-  while (!settled) {
-    const int round = ++shared_.round;
-    shared_.rate.Lift();
+  uint64_t earlier_forwards = 0;
+  while (true) {
+    const int round = ++context_.cutover_round;
+    context_.rate.Lift();  // The source's clients wait for the cut-over.
     bool moved = false;
-    // A copy whose server is gone ends when the map has given its slots to another one.
-    for (bool finished = false; !finished;) {
+    bool finished = false;
+    while (!finished) {
       options_.destination.sleep(kFinishPoll);
       report();
-      if (shared_.ends) return failure();
+      if (context_.stopping) return failure();
       finished = AllFinished(round);
-      const absl::StatusOr<bool> some = FollowLayout();
-      if (!some.ok()) return some.status();
-      moved = moved || *some;
+      // The layout is read after that check, so it shows each move before the copies finished. It
+      // is also read while they work, because the copy of a dead server ends only when its slots
+      // have a new owner.
+      ASSIGN_OR_RETURN(const bool has_changed, FollowLayout());
+      moved = moved || has_changed;
     }
     absl::MutexLock lock(&mutex_);
-    settled = !moved && handed_ == handed && !silent_since_.has_value();
-    handed = handed_;
+    if (!moved && forwards_ == earlier_forwards && !layout_unknown_since_.has_value())
+      return absl::OkStatus();
+    earlier_forwards = forwards_;
   }
-  return absl::OkStatus();
 }
 
 void ShardCopies::Stop() {
   std::vector<std::thread> threads;
   {
     absl::MutexLock lock(&mutex_);
-    shared_.ends = true;
+    context_.stopping = true;
     for (const std::unique_ptr<Worker>& worker : workers_) {
       if (worker->thread.joinable()) threads.push_back(std::move(worker->thread));
     }
   }
+  // The threads take mutex_, so they are joined without it.
   for (std::thread& thread : threads) thread.join();
 }
 

@@ -1,7 +1,9 @@
+// The keys of a cluster change servers during an import, through failovers and slot moves.
 // ShardCopies runs one ShardCopy for each part of the source, each on its own thread, and reassigns
-// the slots when the source's layout changes.
+// the slots among them when the source's layout changes. It also leads the cut-over.
 //
-// One thread calls the public methods. They block.
+// One thread calls the public methods, except that FollowLayout() and databases() may run beside
+// Report(). They block.
 #ifndef SLOTMESH_ADMIN_IMPORT_SHARD_COPIES_H_
 #define SLOTMESH_ADMIN_IMPORT_SHARD_COPIES_H_
 
@@ -37,7 +39,8 @@ class ShardCopies {
   void Run();
   // Reads the source's layout. True if some slots have a new owner, or a whole database is new.
   absl::StatusOr<bool> FollowLayout();
-  // Copies the changes until now, and the slots that move meanwhile. Calls `report` regularly.
+  // The cut-over: copies the changes until now, and the slots that move meanwhile. Calls `report`
+  // regularly.
   absl::Status Finish(absl::FunctionRef<void()> report);
   void Stop();
 
@@ -48,48 +51,53 @@ class ShardCopies {
   std::set<int> databases();
   // Some of the names that the source has reported during Finish(). Call after Stop().
   std::vector<std::string> late_keys();
-  // As that of each ShardCopy. Call after Stop(). After an error, the keys stay differences.
-  void FollowEvictions(KeyNames* evicted);
+  // Calls ShardCopy::FollowEvictions() of each copy. After an error, the evicted keys remain at the
+  // destination and count as differences. Call after Stop().
+  void FollowEvictions(KeyHashSet* evicted);
   // False if a server has refused tracking.
   bool tracks() const { return tracks_; }
-  const ImportShared& shared() const { return shared_; }
+  const CopyContext& context() const { return context_; }
 
  private:
   struct Worker {
     std::unique_ptr<ShardCopy> copy;
-    slots::SlotSet slots;     // That the copy is to have.
-    slots::SlotSet arriving;  // Key by key.
+    slots::SlotSet slots;      // The server owns these.
+    slots::SlotSet importing;  // As in CopySide::Part.
     std::thread thread;
   };
 
   absl::StatusOr<std::unique_ptr<Source>> OpenSource(const HostPort& server,
-                                                     std::optional<int> only);
+                                                     std::optional<int> whole_database);
   // False once the import ends, or the server has lost all its slots.
-  bool Needs(const HostPort& server);
+  bool IsNeeded(const HostPort& server);
   // True if the database is new.
   bool AddDatabase(int database);
   // Without `source`, the copy connects by itself.
-  Worker& Add(const CopySide::Part& part, std::unique_ptr<Source> source, bool scans)
+  Worker& Add(const CopySide::Part& part, std::unique_ptr<Source> source)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   slots::SlotSet SlotsOf(const ShardCopy& copy) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  // Starts a copy if the server has none that runs.
   Worker& WorkerFor(const HostPort& server) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  void Start(Worker& worker, bool scans) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  absl::Status HandOver(const HostPort& server, std::vector<std::string> keys);
-  bool Take(const CopySide::Part& shard) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  // The body of a worker's thread.
+  void Drive(ShardCopy& copy);
+  void ForwardKeys(const HostPort& server, std::vector<std::string> keys);
+  // Gives the slots of `shard` to its server's copy. True if any of them is new there.
+  bool AssignSlots(const CopySide::Part& shard) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool AllFinished(int round);
 
   const ImportOptions& options_;
   CopySide& source_;
-  ImportShared shared_;
+  CopyContext context_;
   // Source::clock_ahead() of the destination's primaries.
   std::vector<std::optional<absl::Duration>> destination_clocks_;
-  std::vector<std::pair<CopySide::Part, std::unique_ptr<Source>>> begun_;  // Until Run().
-  std::optional<absl::Time> silent_since_;  // No server reports the layout.
+  std::vector<std::pair<CopySide::Part, std::unique_ptr<Source>>> connected_;  // Until Run().
+  std::optional<absl::Time> layout_unknown_since_;  // No server has answered since then.
   std::atomic<bool> tracks_ = true;
 
   absl::Mutex mutex_;
+  // A worker stays after its copy has ended, because other copies may point to that copy.
   std::vector<std::unique_ptr<Worker>> workers_ ABSL_GUARDED_BY(mutex_);
-  uint64_t handed_ ABSL_GUARDED_BY(mutex_) = 0;  // The number of hand-overs.
+  uint64_t forwards_ ABSL_GUARDED_BY(mutex_) = 0;  // The number of calls of ForwardKeys().
   absl::Status failure_ ABSL_GUARDED_BY(mutex_);
 };
 

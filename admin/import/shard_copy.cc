@@ -7,288 +7,272 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/import/key_match.h"
-#include "admin/import/side_reader.h"
 #include "admin/resp/cause.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 
 namespace slotmesh::admin {
 namespace {
 
-// How long the source has to be silent before the copy looks elsewhere.
-constexpr absl::Duration kSilence = absl::Milliseconds(100);
-constexpr absl::Duration kCopyPause = absl::Milliseconds(50);
-constexpr absl::Duration kKeyCountInterval = absl::Seconds(1);
-constexpr absl::Duration kOwnerInterval = absl::Seconds(10);  // Each reading asks all nodes.
+// Nothing interrupts the wait for a change, so this bounds the delay of the copy's other work.
+constexpr absl::Duration kChangeWaitMax = absl::Milliseconds(100);
+constexpr absl::Duration kReconnectPause = absl::Milliseconds(50);
+// Publishing takes time that is linear in the number of paced keys.
+constexpr absl::Duration kPublishInterval = absl::Milliseconds(50);
 // In a smaller batch, the round trips would dominate the time per key.
 constexpr size_t kTimedKeysMin = 64;
-constexpr int kDropReadingsMax = 10;
-
-absl::Status SourceLostKeys(const HostPort& server, const std::string& event) {
-  return absl::DataLossError(absl::StrCat(
-      "the source ", ToText(server), " ", event,
-      ". The destination keeps its keys. If the source has the right data, resume with --mirror"));
-}
+// The counters of a server that removes keys all the time never stand still.
+constexpr int kRemovalReadingsMax = 10;
 
 }  // namespace
 
-absl::Status ShardCopy::Run(bool scans) {
-  absl::Status status;
-  for (;; scans = false) {
-    if (source_ != nullptr) {
-      status = Work(scans);
-      if (status.ok() || !source_->broken()) break;
-    }
-    const absl::StatusOr<bool> again = Reopen(status);
-    status = again.status();
-    if (!again.ok() || !*again) break;
-  }
-  // A copy that has failed must never look finished, also before its error is recorded.
-  if (status.ok()) {
-    copying_ = false;
-    ended_ = true;
-  }
-  return status;
+ShardCopy::ShardCopy(HostPort address, std::optional<int> whole_database,
+                     std::unique_ptr<CopySource> source,
+                     std::unique_ptr<CopyDestination> destination, CopyContext& context)
+    : address_(std::move(address)),
+      whole_database_(whole_database),
+      context_(context),
+      destination_(std::move(destination)),
+      source_(std::move(source)),
+      restart_guard_(address_, context.source_kind, whole_database),
+      copied_until_(Now()),
+      backlog_{.copied = {copied_until_, copied_until_}} {
+  if (source_ == nullptr) OnDisconnected(absl::OkStatus());
 }
 
-absl::StatusOr<bool> ShardCopy::Reopen(absl::Status error) {
+absl::Status ShardCopy::Step() {
+  if (phase_ == Phase::kReconnecting) return Reconnect();
+  absl::Status status = phase_ == Phase::kFullCopy ? CopyAllKeys() : FollowChanges();
+  // A new connection cannot cure a refusal of the source or an error of the destination.
+  if (status.ok() || !source_->broken()) return status;
+  OnDisconnected(std::move(status));
+  return absl::OkStatus();
+}
+
+absl::Status ShardCopy::CopyAllKeys() {
+  RETURN_IF_ERROR(Scan(context_.slots_of(*this), ScanKind::kFullCopy));
+  phase_ = Phase::kFollowing;
+  return absl::OkStatus();
+}
+
+absl::Status ShardCopy::FollowChanges() {
+  if (context_.stopping) return End();
+  ASSIGN_OR_RETURN(const bool is_replica, HasBecomeReplica());
+  if (is_replica) return End();  // The new primary's copy scans all its slots.
+  // Both are read before the work, because the pass vouches only for what has preceded it.
+  const int round = context_.cutover_round;
+  const absl::Time begin = Now();
+  if (round > 0 && !cutover_.begun) {
+    RETURN_IF_ERROR(BeginCutover());
+  } else if (changed_.empty()) {
+    const absl::Duration until_paced_key = pacer_.NextDue() - begin;
+    RETURN_IF_ERROR(
+        CollectChanges(std::clamp(until_paced_key, absl::Milliseconds(1), kChangeWaitMax)));
+  } else {
+    RETURN_IF_ERROR(CollectChanges(absl::ZeroDuration()));
+  }
+  RETURN_IF_ERROR(CopyChangedKeys());
+  RETURN_IF_ERROR(RunReadyRescans());
+  ++checkpoints_;
+  outage_ = {};
+  // Under the lock, no other thread can add work between the checks and the result.
+  absl::MutexLock lock(&mutex_);
+  copying_ = !rescans_.empty();
+  if (copying_ || !unserved_.names.empty() || !forwarded_.empty()) return absl::OkStatus();
+  copied_until_ = begin;
+  if (changed_.empty()) finished_round_ = round;
+  return absl::OkStatus();
+}
+
+void ShardCopy::OnDisconnected(absl::Status error) {
+  phase_ = Phase::kReconnecting;
   copying_ = true;
   finished_round_ = 0;
-  if (!lost_since_.has_value()) {
-    lost_since_ = now_();
-    ++losses_;
-  }
-  while (!shared_.ends) {
-    ++steps_;
-    const slots::SlotSet own = shared_.slots_of(*this);
-    if (own.empty() && source_ != nullptr) return false;
-    if (losses_ > kLossesMax || now_() - *lost_since_ > kSidePatience) {
-      const std::string what = only_.has_value() ? absl::StrCat("the keys of database ", *only_)
-                               : shared_.kind == CopySide::Kind::kCluster
-                                   ? absl::StrCat("slots ", own.ToString())
-                                   : "the last changes";
-      return CausedBy(error, absl::UnavailableError(absl::StrCat(
-                                 what, " of the source are not copied: ", error.message())));
-    }
-    if (!error.ok()) sleep_(kCopyPause);
-    absl::StatusOr<std::unique_ptr<Source>> source = shared_.open(address_, only_);
-    error = source.status();
-    if (!source.ok()) continue;
-    if (source_ != nullptr) {
-      const bool same_id = (*source)->run_id() == source_->run_id();
-      if (!same_id && shared_.kind == CopySide::Kind::kServer)
-        return SourceLostKeys(address_, "has restarted, or is another server now");
-      restarted_ = restarted_ || !same_id || source_->run_id().empty();
-    }
-    source_ = *std::move(source);
-    drops_at_end_.reset();
-    owner_read_at_ = absl::InfinitePast();
-    CopySlots(own, nullptr);
-    return true;
-  }
-  return false;
+  outage_.error = std::move(error);
+  // A connection that breaks before it has done any work continues the earlier outage.
+  if (outage_.since.has_value()) return;
+  outage_.since = Now();
+  ++outage_.disconnects;
 }
 
-// A restarted primary may still load its files or step down, so this waits until it serves a key.
-// Clients may have written to it by then, so it need not be empty.
-absl::Status ShardCopy::CheckRestart() {
-  if (!restarted_) return absl::OkStatus();
-  const absl::StatusOr<uint64_t> count = source_->CountKeys();
-  if (!count.ok()) return count.status();
-  if (*count * 2 < key_count_) {
-    return SourceLostKeys(address_, only_.has_value()
-                                        ? absl::StrCat("has lost most keys of database ", *only_,
-                                                       ", whose owner has restarted or changed")
-                                        : "has restarted without most of its keys");
+absl::Status ShardCopy::Reconnect() {
+  if (context_.stopping) return End();
+  ++checkpoints_;  // No read is in flight, so the next owner of the slots need not wait.
+  const slots::SlotSet own = context_.slots_of(*this);
+  // A copy that has never connected may exist only for forwarded keys, and have no slots yet.
+  if (own.empty() && source_ != nullptr) return End();
+  if (outage_.disconnects > kDisconnectsMax ||
+      Now() - outage_.since.value_or(Now()) > kOutageTimeout) {
+    std::string what = "the last changes";
+    if (whole_database_.has_value()) {
+      what = absl::StrCat("the keys of database ", *whole_database_);
+    } else if (context_.source_kind == CopySide::Kind::kCluster) {
+      what = absl::StrCat("slots ", own.ToString());
+    }
+    return CausedBy(outage_.error,
+                    absl::UnavailableError(absl::StrCat(
+                        what, " of the source are not copied: ", outage_.error.message())));
   }
-  restarted_ = false;
+  if (!outage_.error.ok()) context_.environment.sleep(kReconnectPause);
+  absl::StatusOr<std::unique_ptr<CopySource>> source = context_.connect(address_, whole_database_);
+  outage_.error = source.status();
+  if (!source.ok()) return absl::OkStatus();  // The next step retries.
+  if (source_ != nullptr)
+    RETURN_IF_ERROR(restart_guard_.OnReconnected(source_->run_id(), (*source)->run_id()));
+  source_ = *std::move(source);
+  // Tracking has no backlog, so any key may have changed unreported during the outage.
+  cutover_.removals.reset();
+  RescanSlots(own, nullptr);
+  phase_ = Phase::kFollowing;
   return absl::OkStatus();
 }
 
-absl::Status ShardCopy::Recount() {
-  if (restarted_) return absl::OkStatus();
-  counted_at_ = now_();
-  const absl::StatusOr<uint64_t> count = source_->CountKeys();
-  if (!count.ok()) return count.status();
-  // A database that does not exist gets its owner with its first key.
-  const bool jumps = *count * 2 < key_count_ || (key_count_ == 0 && *count > 0);
-  if (only_.has_value() && (jumps || counted_at_ - owner_read_at_ >= kOwnerInterval)) {
-    const absl::StatusOr<OwnerProcess> owner = source_->Owner();
-    if (!owner.ok()) return owner.status();
-    restarted_ = !owner->Continues(owner_.value_or(*owner));
-    owner_ = *owner;
-    owner_read_at_ = counted_at_;
-    if (absl::Status kept = CheckRestart(); !kept.ok()) return kept;
-  }
-  key_count_ = *count;
+absl::Status ShardCopy::End() {
+  copying_ = false;
+  ended_ = true;
   return absl::OkStatus();
 }
 
-absl::Status ShardCopy::Work(bool scans) {
-  absl::Status done = scans ? Walk(shared_.slots_of(*this), /*first=*/true) : absl::OkStatus();
-  return done.ok() ? Follow() : done;
-}
-
-// A replica by now: the copy of the new primary has all its slots to copy.
-absl::StatusOr<bool> ShardCopy::IsReplaced() {
-  if (!checks_role_.exchange(false)) return false;
+absl::StatusOr<bool> ShardCopy::HasBecomeReplica() {
+  if (!must_check_role_.exchange(false)) return false;
   return source_->IsReplica();
 }
 
-absl::Status ShardCopy::Follow() {
-  while (!shared_.ends) {
-    const absl::StatusOr<bool> replaced = IsReplaced();
-    if (!replaced.ok() || *replaced) return replaced.status();
-    const int round = shared_.round;
-    const absl::Time begin = now_();
-    const absl::Duration wait =
-        changed_.empty() ? std::clamp(pacer_.NextDue() - begin, absl::Milliseconds(1), kSilence)
-                         : absl::ZeroDuration();
-    absl::Status done = round > 0 && !noted_all_ ? NoteLastChanges() : NoteChanged(wait);
-    if (done.ok()) done = CopyChanged();
-    if (done.ok()) done = CopyMovedSlots();
-    if (!done.ok()) return done;
-    ++steps_;
-    lost_since_.reset();
-    losses_ = 0;
-    absl::MutexLock lock(&mutex_);
-    copying_ = !moved_.empty();
-    if (copying_ || !unserved_.empty() || !inbox_.empty()) continue;
-    copied_until_ = begin;
-    if (changed_.empty()) finished_round_ = round;
+absl::Status ShardCopy::CollectChanges(absl::Duration wait) {
+  ASSIGN_OR_RETURN(KeyChanges changes, source_->Changed(wait));
+  return OnChanges(std::move(changes));
+}
+
+absl::Status ShardCopy::CollectAllChanges() {
+  ASSIGN_OR_RETURN(KeyChanges changes, source_->ChangedUntilNow());
+  return OnChanges(std::move(changes));
+}
+
+// If both readings are equal, they count exactly the removals whose reports have been collected.
+absl::StatusOr<ShardCopy::RemovalReadings> ShardCopy::CollectAllChangesAndCount() {
+  RemovalReadings readings;
+  ASSIGN_OR_RETURN(readings.after, source_->CountRemovals());
+  for (int attempt = 0; attempt < kRemovalReadingsMax; ++attempt) {
+    readings.before = readings.after;
+    RETURN_IF_ERROR(CollectAllChanges());
+    ASSIGN_OR_RETURN(readings.after, source_->CountRemovals());
+    if (readings.after == readings.before) break;
   }
+  return readings;
+}
+
+absl::Status ShardCopy::OnChanges(KeyChanges changes) {
+  if (cutover_.begun) {
+    // If the cut-over copied these too, a source with writers would keep it from finishing.
+    auto& reports = cutover_.late_reports;
+    for (std::string& name : changes.names) {
+      if (reports.size() < kLateKeysMax) ++reports[std::move(name)];
+    }
+    if (changes.all || reports.size() == kLateKeysMax) cutover_.removals.reset();
+  } else {
+    for (std::string& name : changes.names) MarkChanged(std::move(name));
+  }
+  if (Now() - published_at_ >= kPublishInterval) PublishBacklog();
+  if (changes.all) return OnAllKeysChanged();
+  return restart_guard_.Tick(*source_, Now());
+}
+
+absl::Status ShardCopy::OnAllKeysChanged() {
+  // A standalone server has no slots that could have moved, so it has lost or replaced its data.
+  if (context_.source_kind == CopySide::Kind::kServer)
+    return SourceLostKeys(address_, "has replaced a whole database (FLUSHALL, FLUSHDB or SWAPDB)");
+  if (whole_database_.has_value()) {
+    RETURN_IF_ERROR(restart_guard_.OnWholeDatabaseChanged(*source_, Now()));
+    // Other users of the shard must not delay the cut-over with their flushes.
+    if (cutover_.begun) return absl::OkStatus();
+  } else {
+    // A replica discards its data before it copies its new primary's. That is no deletion.
+    ASSIGN_OR_RETURN(const bool is_replica, source_->IsReplica());
+    if (is_replica) {
+      must_check_role_ = true;
+      return absl::OkStatus();
+    }
+  }
+  RescanSlots(context_.slots_of(*this), nullptr);
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::pair<Source::Drops, Source::Drops>> ShardCopy::NoteChangedWithDrops() {
-  absl::StatusOr<Source::Drops> drops = source_->CountDrops();
-  for (int readings = 1; drops.ok(); ++readings) {
-    const Source::Drops before = *drops;
-    if (absl::Status noted = NoteChanged(absl::InfiniteDuration()); !noted.ok()) return noted;
-    drops = source_->CountDrops();
-    if (drops.ok() && (*drops == before || readings == kDropReadingsMax))
-      return std::pair(before, *drops);
+void ShardCopy::MarkChanged(std::string name) {
+  // Clients wait for the cut-over, so it paces no key.
+  if (cutover_.begun || !pacer_.Defer(name, copied_until_)) {
+    changed_.insert(std::move(name));
+    return;
   }
-  return drops.status();
+  absl::MutexLock lock(&context_.mutex);
+  if (context_.busy_keys.size() < CopyContext::kBusyKeysMax)
+    context_.busy_keys.insert(std::move(name));
+}
+
+absl::Status ShardCopy::BeginCutover() {
+  ASSIGN_OR_RETURN(const RemovalReadings readings, CollectAllChangesAndCount());
+  cutover_.removals = readings.before;
+  cutover_.begun = true;
+  for (std::string& name : pacer_.TakeAll()) changed_.insert(std::move(name));
+  for (const auto& [key, time] : times_.streams) changed_.insert(key.second);
+  return absl::OkStatus();
 }
 
 std::vector<std::string> ShardCopy::LateKeys() const {
   std::vector<std::string> names;
-  names.reserve(late_reports_.size());
-  for (const auto& [name, reports] : late_reports_) names.push_back(name);
+  names.reserve(cutover_.late_reports.size());
+  for (const auto& [name, reports] : cutover_.late_reports) names.push_back(name);
   return names;
 }
 
-// Tracking reports an eviction like a DEL, so only the server's counters tell them apart.
-absl::Status ShardCopy::FollowEvictions(KeyNames* evicted) {
-  if (!drops_at_end_.has_value() || source_->broken()) return absl::OkStatus();
-  const auto drops = NoteChangedWithDrops();
-  if (!drops.ok()) return drops.status();
-  const Source::Drops now = drops->second;
-  const Source::Drops then = drops_at_end_.value_or(now);
-  if (now.evicted <= then.evicted || now.expired < then.expired) return absl::OkStatus();
-  const absl::StatusOr<std::set<int>> databases = Databases();
-  if (!databases.ok()) return databases.status();
+// A full cache evicts keys even without writers, which would fail the verification of a correct
+// copy. Tracking reports an eviction like a DEL, so only the server's counters tell them apart.
+absl::Status ShardCopy::FollowEvictions(KeyHashSet* evicted) {
+  if (!cutover_.removals.has_value() || source_->broken()) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const RemovalReadings readings, CollectAllChangesAndCount());
+  // The changes that were just collected may have made the late reports incomplete.
+  if (!cutover_.removals.has_value()) return absl::OkStatus();
+  const CopySource::RemovalCounts start = *cutover_.removals;
+  const CopySource::RemovalCounts end = readings.after;
+  // A counter that has fallen was reset, and explains nothing.
+  if (end.evicted <= start.evicted || end.expired < start.expired) return absl::OkStatus();
+
+  ASSIGN_OR_RETURN(const std::set<int> databases, Databases());
   const std::vector<std::string> names = LateKeys();
   std::map<int, std::vector<KeyState>> gone;
-  absl::flat_hash_set<std::string> counted;
+  absl::flat_hash_set<std::string> counted;  // A name can be absent from several databases.
   uint64_t reports = 0;
-  for (const int database : *databases) {
-    for (size_t i = 0; i < names.size(); i += batch_.keys()) {
-      auto read =
-          source_->Take(database, absl::MakeSpan(names).subspan(i, batch_.keys()), /*asks=*/false);
-      if (!read.ok()) return read.status();
-      for (KeyState& state : read->states) {
+  for (const int database : databases) {
+    for (size_t i = 0; i < names.size(); i += batch_size_.keys()) {
+      const auto batch = absl::MakeSpan(names).subspan(i, batch_size_.keys());
+      ASSIGN_OR_RETURN(auto read, source_->Dump(database, batch, /*asking=*/false));
+      for (KeyState& state : read.states) {
         if (!state.payload.empty()) continue;
-        if (counted.insert(state.key).second) reports += late_reports_.at(state.key);
-        if (!shared_.IsSpared(database, state.key)) gone[database].push_back(std::move(state));
+        if (counted.insert(state.key).second) reports += cutover_.late_reports.at(state.key);
+        if (!context_.IsSpared(database, state.key)) gone[database].push_back(std::move(state));
       }
     }
   }
-  if (reports > now.evicted - then.evicted + now.expired - then.expired) return absl::OkStatus();
+  // Any further report comes from a client, whose write must remain visible as a difference.
+  const uint64_t removals = (end.evicted - start.evicted) + (end.expired - start.expired);
+  if (reports > removals) return absl::OkStatus();
   for (const auto& [database, states] : gone) {
-    if (absl::Status removed = writer_.Write(states, {}); !removed.ok()) return removed;
+    RETURN_IF_ERROR(destination_->Write(states, {}));
     for (const KeyState& state : states) evicted->Add(database, state.key);
   }
   return absl::OkStatus();
 }
 
-absl::Status ShardCopy::NoteLastChanges() {
-  const auto drops = NoteChangedWithDrops();
-  if (!drops.ok()) return drops.status();
-  drops_at_end_ = drops->first;
-  noted_all_ = true;
-  for (std::string& name : pacer_.TakeAll()) changed_.insert(std::move(name));
-  for (const auto& [key, time] : streams_) changed_.insert(key.second);
-  return absl::OkStatus();
-}
-
-absl::Status ShardCopy::NoteChanged(absl::Duration wait) {
-  absl::StatusOr<KeyChanges> changes =
-      wait == absl::InfiniteDuration() ? source_->ChangedUntilNow() : source_->Changed(wait);
-  if (!changes.ok()) return changes.status();
-  if (noted_all_) {
-    // The end would never come if it copied these too.
-    for (std::string& name : changes->names) {
-      if (late_reports_.size() < kLateKeysMax) ++late_reports_[std::move(name)];
-    }
-    if (changes->all || late_reports_.size() == kLateKeysMax) drops_at_end_.reset();
-  } else {
-    for (std::string& name : changes->names) NoteKey(std::move(name));
-  }
-  if (now_() - published_at_ >= kCopyPause) PublishBacklog();
-  if (changes->all) return OnAllChanged();
-  return now_() - counted_at_ < kKeyCountInterval ? absl::OkStatus() : Recount();
-}
-
-absl::Status ShardCopy::OnAllChanged() {
-  if (shared_.kind == CopySide::Kind::kServer)
-    return SourceLostKeys(address_, "has replaced a whole database (FLUSHALL, FLUSHDB or SWAPDB)");
-  if (only_.has_value()) {
-    owner_read_at_ = absl::InfinitePast();
-    // Other users of the shard must not delay the end with their flushes.
-    if (absl::Status counted = Recount(); !counted.ok() || noted_all_) return counted;
-  }
-  // A replica discards its data before it copies its new primary's.
-  const absl::StatusOr<bool> replica = only_.has_value() ? false : source_->IsReplica();
-  if (!replica.ok()) return replica.status();
-  if (*replica) {
-    checks_role_ = true;
-  } else {
-    CopySlots(shared_.slots_of(*this), nullptr);
-  }
-  return absl::OkStatus();
-}
-
-void ShardCopy::NoteKey(std::string name) {
-  if (noted_all_ || !pacer_.Defer(name, copied_until_)) {
-    changed_.insert(std::move(name));
-    return;
-  }
-  absl::MutexLock lock(&shared_.mutex);
-  if (shared_.busy_keys.size() < ImportShared::kBusyKeysMax)
-    shared_.busy_keys.insert(std::move(name));
-}
-
-absl::StatusOr<std::set<int>> ShardCopy::Databases() {
-  if (only_.has_value()) return std::set<int>{*only_};
-  const absl::StatusOr<std::vector<int>> used = source_->Databases();
-  if (!used.ok()) return used.status();
-  absl::MutexLock lock(&shared_.mutex);
-  shared_.databases.insert(used->begin(), used->end());
-  return shared_.databases;
-}
-
 void ShardCopy::PublishBacklog() {
-  published_at_ = now_();
-  const size_t small = changed_.size() + in_work_ + unserved_.size();
+  published_at_ = Now();
+  const size_t unpaced = changed_.size() + in_flight_ + unserved_.names.size();
   absl::MutexLock lock(&mutex_);
-  backlog_.keys = small + pacer_.waiting();
+  backlog_.keys = unpaced + pacer_.waiting();
   backlog_.copied.small_keys = copied_until_;
-  // A key in work has left the pacer, but is not written yet.
-  if (in_work_ == 0) backlog_.copied.large_keys = std::min(copied_until_, pacer_.OldestChange());
-  backlog_.time_per_key = time_per_key_;
-  backlog_.time_to_end = time_per_key_ * small + pacer_.WaitingCost() + time_for_streams_;
+  // A large key in flight has left the pacer, but is not written yet.
+  if (in_flight_ == 0) backlog_.copied.large_keys = std::min(copied_until_, pacer_.OldestChange());
+  backlog_.time_per_key = times_.small_key;
+  backlog_.time_to_end = times_.small_key * unpaced + pacer_.WaitingCost() + times_.all_streams;
 }
 
 CopyBacklog ShardCopy::backlog() const {
@@ -296,242 +280,262 @@ CopyBacklog ShardCopy::backlog() const {
   return backlog_;
 }
 
-void ShardCopy::Hand(std::vector<std::string> keys) {
+void ShardCopy::AddForwardedKeys(std::vector<std::string> keys) {
   absl::MutexLock lock(&mutex_);
-  std::move(keys.begin(), keys.end(), std::back_inserter(inbox_));
+  std::ranges::move(keys, std::back_inserter(forwarded_));
 }
 
-void ShardCopy::CopySlots(const slots::SlotSet& slots, const ShardCopy* before) {
+void ShardCopy::RescanSlots(const slots::SlotSet& slots, const ShardCopy* previous) {
   if (slots.empty()) return;
   absl::MutexLock lock(&mutex_);
-  moved_.push_back({slots, before, before == nullptr ? 0 : before->steps_.load()});
+  rescans_.push_back({slots, previous, previous == nullptr ? 0 : previous->checkpoints_.load()});
   copying_ = true;
   finished_round_ = 0;
 }
 
-// Tracking names no database, so each name is copied in all of them.
-absl::Status ShardCopy::CopyChanged() {
-  std::vector<std::string> handed;
-  {
-    absl::MutexLock lock(&mutex_);
-    handed.swap(inbox_);
-  }
-  for (std::string& name : handed) NoteKey(std::move(name));
-  for (std::string& name : std::exchange(unserved_, {})) changed_.insert(std::move(name));
-  if (std::optional<std::string> due = pacer_.TakeDue(now_())) changed_.insert(*std::move(due));
-  if (changed_.empty()) return absl::OkStatus();
-  const absl::StatusOr<std::set<int>> databases = Databases();
-  if (!databases.ok()) return databases.status();
-  const std::vector<std::string> keys(changed_.begin(), changed_.end());
-  changed_.clear();
-  in_work_ = keys.size();
-  absl::Status done;
-  for (const int database : *databases) {
-    if (done.ok()) done = Copy(database, keys, nullptr);
-  }
-  shared_.changed += std::exchange(in_work_, 0);
-  if (!done.ok() || unserved_.empty()) {
-    unserved_since_.reset();
-  } else if (!unserved_since_.has_value()) {
-    unserved_since_ = now_();
-  } else if (now_() - *unserved_since_ > kSidePatience) {
-    return absl::UnavailableError(
-        absl::StrCat(Counted(unserved_.size(), "key"), " of the source at ", ToText(address_),
-                     unserved_.size() == 1 ? " is" : " are", " not copied: ", unserved_why_));
-  }
-  return done;
+absl::StatusOr<std::set<int>> ShardCopy::Databases() {
+  if (whole_database_.has_value()) return std::set<int>{*whole_database_};
+  ASSIGN_OR_RETURN(const std::vector<int> used, source_->Databases());
+  absl::MutexLock lock(&context_.mutex);
+  context_.databases.insert(used.begin(), used.end());
+  return context_.databases;
 }
 
-// What the server before has read is written by now, or its copy has more to do first.
-absl::Status ShardCopy::CopyMovedSlots() {
+absl::Status ShardCopy::CopyChangedKeys() {
+  std::vector<std::string> forwarded;
+  {
+    absl::MutexLock lock(&mutex_);
+    forwarded.swap(forwarded_);
+  }
+  for (std::string& name : forwarded) MarkChanged(std::move(name));
+  for (std::string& name : unserved_.names) changed_.insert(std::move(name));
+  unserved_.names.clear();
+  if (std::optional<std::string> due = pacer_.TakeDue(Now())) changed_.insert(*std::move(due));
+  if (changed_.empty()) return absl::OkStatus();
+
+  ASSIGN_OR_RETURN(const std::set<int> databases, Databases());
+  // Copy() collects further changes, so a key that changes again gets a new entry in changed_.
+  const std::vector<std::string> keys(changed_.begin(), changed_.end());
+  changed_.clear();
+  in_flight_ = keys.size();
+  absl::Status status;
+  // Tracking names no database, so each name is copied in all of them.
+  for (const int database : databases) {
+    status = Copy(database, keys, /*count=*/nullptr, /*asking=*/true);
+    if (!status.ok()) break;
+  }
+  context_.changed += in_flight_;
+  in_flight_ = 0;
+
+  const size_t unserved = unserved_.names.size();
+  if (!status.ok() || unserved == 0) {
+    unserved_.since.reset();
+  } else if (!unserved_.since.has_value()) {
+    unserved_.since = Now();
+  } else if (Now() - *unserved_.since > kOutageTimeout) {
+    return absl::UnavailableError(absl::StrCat(Counted(unserved, "key"), " of the source at ",
+                                               ToText(address_), unserved == 1 ? " is" : " are",
+                                               " not copied: ", unserved_.error));
+  }
+  return status;
+}
+
+absl::Status ShardCopy::RunReadyRescans() {
   slots::SlotSet slots;
   {
     absl::MutexLock lock(&mutex_);
-    std::erase_if(moved_, [&](const SlotsToCopy& moved) {
-      const bool ready =
-          moved.before == nullptr || moved.before->ended() || moved.before->steps_ > moved.steps;
-      if (ready) slots |= moved.slots;
+    std::erase_if(rescans_, [&](const PendingRescan& rescan) {
+      // Until its next checkpoint, the previous owner's copy may hold older values of these slots.
+      // It would write them over the newer ones of this scan.
+      const bool ready = rescan.previous == nullptr || rescan.previous->ended() ||
+                         rescan.previous->checkpoints_ > rescan.previous_checkpoints;
+      if (ready) slots |= rescan.slots;
       return ready;
     });
   }
-  return slots.empty() ? absl::OkStatus() : Walk(slots, /*first=*/false);
+  return slots.empty() ? absl::OkStatus() : Scan(slots, ScanKind::kRescan);
 }
 
-// Tracking reports the keys that reach other databases from now on.
-absl::Status ShardCopy::Walk(const slots::SlotSet& slots, bool first) {
-  const absl::StatusOr<std::set<int>> databases = Databases();
-  if (!databases.ok()) return databases.status();
-  for (const int database : *databases) {
-    if (absl::Status done = WalkDatabase(database, slots, first); !done.ok()) return done;
-  }
+absl::Status ShardCopy::Scan(const slots::SlotSet& slots, ScanKind kind) {
+  // A database that gets its first key after this needs no scan, because tracking reports that key.
+  ASSIGN_OR_RETURN(const std::set<int> databases, Databases());
+  for (const int database : databases) RETURN_IF_ERROR(ScanDatabase(database, slots, kind));
   return absl::OkStatus();
 }
 
-absl::Status ShardCopy::WalkDatabase(int database, const slots::SlotSet& slots, bool first) {
-  const bool removes = !first || shared_.rules.removes_extras;
-  KeyNames listed;
+absl::Status ShardCopy::ScanDatabase(int database, const slots::SlotSet& slots, ScanKind kind) {
+  const bool is_full_copy = kind == ScanKind::kFullCopy;
+  const bool removes = !is_full_copy || context_.rules.removes_extras;
+  std::atomic<uint64_t>* const count = is_full_copy ? &context_.copied : &context_.changed;
+  KeyHashSet listed;
   std::string cursor = "0";
   do {
-    absl::StatusOr<std::vector<std::string>> keys = source_->Scan(database, &cursor);
-    if (!keys.ok()) return keys.status();
-    lost_since_.reset();
-    std::erase_if(*keys, [&](const std::string& key) {
-      return !first && !slots.Contains(slots::HashSlot(key));
-    });
+    ASSIGN_OR_RETURN(std::vector<std::string> keys, source_->Scan(database, &cursor));
+    outage_.since.reset();  // The connection works, and a scan may outlast kOutageTimeout.
+    if (!is_full_copy) {
+      std::erase_if(keys,
+                    [&](const std::string& key) { return !slots.Contains(slots::HashSlot(key)); });
+    }
     if (removes) {
-      for (const std::string& key : *keys) listed.Add(database, key);
+      for (const std::string& key : keys) listed.Add(database, key);
     }
-    absl::Status done = keys->empty()
-                            ? NoteChanged(absl::ZeroDuration())
-                            : Copy(database, *keys, first ? &shared_.copied : &shared_.changed);
-    // The list of changed keys must not grow as long as the source's.
-    if (done.ok() && changed_.size() >= ReadBatchSize::kKeysMax) done = CopyChanged();
-    if (!done.ok() || shared_.ends) return done;
-    if (first && shared_.round > 0)
+    // Either branch collects the changes, so that the server need not buffer them during the scan.
+    RETURN_IF_ERROR(keys.empty() ? CollectChanges(absl::ZeroDuration())
+                                 : Copy(database, keys, count, /*asking=*/true));
+    // Otherwise, changed_ could grow to hold every name of the source.
+    if (changed_.size() >= ReadBatchSize::kKeysMax) RETURN_IF_ERROR(CopyChangedKeys());
+    if (context_.stopping) return absl::OkStatus();
+    if (is_full_copy && context_.cutover_round > 0)
       return absl::CancelledError("ended before all keys were copied: resume with --mirror");
-    const absl::StatusOr<bool> replaced = IsReplaced();
-    if (!replaced.ok() || *replaced) {
-      checks_role_ = true;  // Follow() ends by it.
-      return replaced.status();
+    const absl::StatusOr<bool> is_replica = HasBecomeReplica();
+    if (!is_replica.ok() || *is_replica) {
+      must_check_role_ = true;  // FollowChanges() repeats the check, and ends the copy.
+      return is_replica.status();
     }
-    ++steps_;
+    ++checkpoints_;
   } while (cursor != "0");
-  return removes ? RemoveGone(database, slots, listed) : absl::OkStatus();
+  return removes ? RemoveUnlisted(database, slots, listed) : absl::OkStatus();
 }
 
-absl::Status ShardCopy::RemoveGone(int database, const slots::SlotSet& slots,
-                                   const KeyNames& listed) {
-  std::vector<std::string> gone;
-  absl::Status noted;
-  absl::Status done = writer_.ForEachKey(database, [&](absl::Span<const node::ReplyValue> keys) {
+absl::Status ShardCopy::RemoveUnlisted(int database, const slots::SlotSet& slots,
+                                       const KeyHashSet& listed) {
+  std::vector<std::string> unlisted;
+  absl::Status collected;
+  RETURN_IF_ERROR(destination_->ForEachKey(database, [&](absl::Span<const node::ReplyValue> keys) {
     for (const node::ReplyValue& key : keys) {
       if (slots.Contains(slots::HashSlot(key.text)) && !listed.Contains(database, key.text) &&
-          !shared_.IsSpared(database, key.text)) {
-        gone.push_back(key.text);
+          !context_.IsSpared(database, key.text)) {
+        unlisted.push_back(key.text);
       }
     }
-    if (noted.ok()) noted = NoteChanged(absl::ZeroDuration());
-  });
-  done.Update(noted);
-  // Keys of a slot that is on its way here may be with the server before: that one says.
-  return done.ok() ? Copy(database, gone, &shared_.changed, /*asks=*/false) : done;
-}
-
-void ShardCopy::NoteNames(std::vector<KeyState>* states) {
-  if (states->empty()) return;
-  const int database = states->front().database;
-  if (!shared_.rules.Spares(database)) return;
-  // The name may have changed in another database, such as a neighbour on a single port's shard.
-  if (only_.has_value() || shared_.rules.spared_databases.contains(database)) {
-    std::erase_if(*states, [&](const KeyState& state) {
-      return state.payload.empty() && shared_.IsSpared(database, state.key);
-    });
-  }
-  for (const KeyState& state : *states) shared_.copied_names.Add(database, state.key);
+    // The source must not close the connections as idle during a long listing.
+    if (collected.ok()) collected = CollectChanges(absl::ZeroDuration());
+  }));
+  RETURN_IF_ERROR(collected);
+  // The keys are read again instead of deleted, because SCAN may omit a key that is new. A key of
+  // an importing slot may still be at the slot's owner. Without ASKING, it is redirected there.
+  return Copy(database, unlisted, &context_.changed, /*asking=*/false);
 }
 
 absl::Status ShardCopy::Copy(int database, absl::Span<const std::string> keys,
-                             std::atomic<uint64_t>* count, bool asks) {
-  while (!keys.empty() && !shared_.ends) {
-    const absl::Span<const std::string> batch = keys.subspan(0, batch_.keys());
+                             std::atomic<uint64_t>* count, bool asking) {
+  while (!keys.empty() && !context_.stopping) {
+    const absl::Span<const std::string> batch = keys.subspan(0, batch_size_.keys());
     keys.remove_prefix(batch.size());
-    const absl::StatusOr<size_t> bytes = CopyBatch(database, batch, asks);
-    if (!bytes.ok()) return bytes.status();
+    ASSIGN_OR_RETURN(const size_t bytes, CopyBatch(database, batch, asking));
     if (count != nullptr) *count += batch.size();
-    batch_.OnRead(*bytes, shared_.rate.batch_bytes());
-    const absl::Time until = shared_.rate.Charge(now_(), *bytes);
-    while (!shared_.ends) {
-      if (absl::Status noted = NoteChanged(absl::ZeroDuration()); !noted.ok()) return noted;
-      const absl::Duration pause = shared_.rate.NextPause(now_(), until);
+    batch_size_.OnRead(bytes, context_.rate.batch_bytes());
+    const absl::Time resume_at = context_.rate.Charge(Now(), bytes);
+    // The changes are collected after each batch, and throughout a pause of the rate limit.
+    while (!context_.stopping) {
+      RETURN_IF_ERROR(CollectChanges(absl::ZeroDuration()));
+      const absl::Duration pause = context_.rate.NextPause(Now(), resume_at);
       if (pause == absl::ZeroDuration()) break;
-      sleep_(pause);
+      context_.environment.sleep(pause);
     }
   }
   return absl::OkStatus();
 }
 
 absl::StatusOr<size_t> ShardCopy::CopyBatch(int database, absl::Span<const std::string> keys,
-                                            bool asks) {
-  const absl::Time begin = now_();
-  absl::StatusOr<Source::Taken> read = source_->Take(database, keys, asks);
-  if (!read.ok()) return read.status();
+                                            bool asking) {
+  const absl::Time begin = Now();
+  ASSIGN_OR_RETURN(CopySource::DumpResult dumped, source_->Dump(database, keys, asking));
   std::vector<std::string> unreadable;
-  absl::StatusOr<size_t> bytes =
-      Write(*std::move(read), now_() - begin, {.unreadable = &unreadable});
-  if (!bytes.ok() || unreadable.empty()) return bytes;
+  ASSIGN_OR_RETURN(const size_t bytes,
+                   Write(std::move(dumped), Now() - begin, {.unreadable = &unreadable}));
+  if (unreadable.empty()) return bytes;
 
-  read = source_->TakePlainly(database, unreadable, asks);
-  if (!read.ok()) return read.status();
-  for (const KeyState& state : read->states) shared_.copied_plainly.Add(database, state.key);
-  absl::StatusOr<size_t> more = Write(*std::move(read), now_() - begin, {});
-  if (more.ok()) *more += *bytes;
-  return more;
+  // A newer source may dump a value in an encoding that the destination cannot load.
+  ASSIGN_OR_RETURN(CopySource::DumpResult rebuilt,
+                   source_->DumpWithCommands(database, unreadable, asking));
+  for (const KeyState& state : rebuilt.states) context_.read_with_commands.Add(database, state.key);
+  ASSIGN_OR_RETURN(const size_t rebuilt_bytes, Write(std::move(rebuilt), Now() - begin, {}));
+  return bytes + rebuilt_bytes;
 }
 
-absl::StatusOr<size_t> ShardCopy::Write(Source::Taken read, absl::Duration dump_time,
+absl::StatusOr<size_t> ShardCopy::Write(CopySource::DumpResult batch, absl::Duration dump_time,
                                         const WriteOptions& options) {
-  struct Costly {
+  // The check follows the read, so that it covers the process from which the values have come.
+  RETURN_IF_ERROR(restart_guard_.CheckBatch(*source_, Now(), /*has_keys=*/!batch.states.empty()));
+
+  // Streams and large keys are timed one by one.
+  struct TimedKey {
     std::pair<int, std::string> key;
     size_t bytes = 0;
-    bool stream = false;
+    bool is_stream = false;
   };
-  absl::Status done = read.states.empty() ? absl::OkStatus() : CheckRestart();
-  if (done.ok() && only_.has_value()) done = Recount();
-  if (!done.ok()) return done;
-  const absl::Time begin = now_();
-  const size_t count = read.states.size();
+  std::vector<TimedKey> timed;
+  const absl::Time begin = Now();
+  const size_t count = batch.states.size();
   size_t bytes = 0;
-  std::vector<Costly> costly;
-  for (const KeyState& state : read.states) {
+  for (const KeyState& state : batch.states) {
     const size_t size = state.payload.size();
     bytes += state.key.size() + size;
-    if (!streams_.empty()) {
-      const auto earlier = streams_.extract(std::pair(state.database, state.key));
-      if (!earlier.empty()) time_for_streams_ -= earlier.mapped();
+    // A key that was a stream may be gone or have another type. The lookup copies the name, so it
+    // is skipped if there are no streams.
+    if (!times_.streams.empty()) {
+      const auto earlier = times_.streams.extract(std::pair(state.database, state.key));
+      if (!earlier.empty()) times_.all_streams -= earlier.mapped();
     }
-    if (const bool stream = IsStreamPayload(state.payload); stream || size >= kLargeKeyBytes) {
-      costly.push_back({{state.database, state.key}, size, stream});
+    const bool is_stream = IsStreamPayload(state.payload);
+    if (is_stream || size >= kLargeKeyBytes) {
+      timed.push_back({{state.database, state.key}, size, is_stream});
     } else {
-      pacer_.OnCopied(begin, state.database, state.key, size, {});
+      pacer_.OnCopied(begin, state.database, state.key, size, {});  // It may have been large.
     }
   }
-  NoteNames(&read.states);
-  done = writer_.Write(std::move(read.states), options);
-  if (done.ok()) done = Redirect(std::move(read.elsewhere));
-  if (!done.ok()) return done;
+
+  ApplySparingRules(&batch.states);
+  RETURN_IF_ERROR(destination_->Write(std::move(batch.states), options));
+  // Another copy may take over a key only when no earlier read of this one is unwritten.
+  FollowRedirects(std::move(batch.redirects));
 
   // A pipeline's replies arrive together, so each key gets a share of the time by its size.
-  const absl::Duration copy_time = dump_time + (now_() - begin);
-  absl::Duration rest = copy_time;
-  for (const Costly& one : costly) {
+  const absl::Duration copy_time = dump_time + (Now() - begin);
+  absl::Duration time_of_small_keys = copy_time;
+  for (const TimedKey& one : timed) {
     const double share = static_cast<double>(one.bytes) / static_cast<double>(bytes);
     const Pacer::Cost cost{dump_time * share, copy_time * share};
     pacer_.OnCopied(begin, one.key.first, one.key.second, one.bytes, cost);
-    if (one.stream && streams_.emplace(one.key, cost.copy).second) time_for_streams_ += cost.copy;
-    rest -= cost.copy;
+    // SCAN may list a key twice, and its time must count once.
+    if (one.is_stream && times_.streams.emplace(one.key, cost.copy).second)
+      times_.all_streams += cost.copy;
+    time_of_small_keys -= cost.copy;
   }
-  if (count >= kTimedKeysMin) time_per_key_ = rest / count;
+  if (count >= kTimedKeysMin) times_.small_key = time_of_small_keys / count;
   return bytes;
 }
 
-absl::Status ShardCopy::Redirect(std::vector<Source::Elsewhere> elsewhere) {
+void ShardCopy::ApplySparingRules(std::vector<KeyState>* states) {
+  if (states->empty()) return;
+  const int database = states->front().database;
+  if (!context_.rules.Spares(database)) return;
+  // The reported change may belong to a key of the same name in another database, such as another
+  // tenant's on a single port. It must not delete a key that the source never had.
+  if (whole_database_.has_value() || context_.rules.spared_databases.contains(database)) {
+    std::erase_if(*states, [&](const KeyState& state) {
+      return state.payload.empty() && context_.IsSpared(database, state.key);
+    });
+  }
+  for (const KeyState& state : *states) context_.copied_names.Add(database, state.key);
+}
+
+void ShardCopy::FollowRedirects(std::vector<CopySource::Redirect> redirects) {
   std::map<std::string, std::pair<HostPort, std::vector<std::string>>> by_server;
-  for (Source::Elsewhere& one : elsewhere) {
-    const bool here = one.server.has_value() && ToText(*one.server) == ToText(address_);
-    if (one.server.has_value() && !here) {
-      auto& [server, keys] = by_server[ToText(*one.server)];
-      server = *one.server;
-      keys.push_back(std::move(one.key));
-    } else {  // Again in a moment.
-      unserved_why_ = one.error;
-      unserved_.push_back(std::move(one.key));
+  for (CopySource::Redirect& redirect : redirects) {
+    if (!redirect.server.has_value() || ToText(*redirect.server) == ToText(address_)) {
+      // No other server is named, so CopyChangedKeys() retries the key here.
+      unserved_.error = redirect.error;
+      unserved_.names.push_back(std::move(redirect.key));
+      continue;
     }
+    auto& [server, keys] = by_server[ToText(*redirect.server)];
+    server = *redirect.server;
+    keys.push_back(std::move(redirect.key));
   }
-  for (auto& [name, given] : by_server) {
-    absl::Status handed = shared_.hand_over(given.first, std::move(given.second));
-    if (!handed.ok()) return handed;
-  }
-  return absl::OkStatus();
+  for (auto& [name, target] : by_server)
+    context_.forward_keys(target.first, std::move(target.second));
 }
 
 }  // namespace slotmesh::admin

@@ -1,9 +1,26 @@
-// The copy of one server of the source: all its keys, then whatever changes.
+// An import reads its source as an ordinary client, so it gets no replication stream. ShardCopy
+// keeps the destination up to date with one server of the source by other means: SCAN lists the
+// keys, CLIENT TRACKING names those that change, and each named key is read and written again as a
+// whole. Copying a key twice is harmless. So wherever a change may have gone unreported, the copy
+// scans the affected slots again, and removes the keys that the source no longer has.
 //
-// Run() has a thread of its own; every other method may be called from any thread. In a cluster all
-// keys of a slot are copied by the thread of the server that has them: a key that another server
-// answers for is handed to that one's copy, once all that was read here before has been written.
-// A single port has one copy for each whole database.
+//   phase          event                                        next phase
+//   kFullCopy      every key was copied once                    kFollowing
+//   kFullCopy, kFollowing   a connection breaks                 kReconnecting
+//   kReconnecting  the server answers                           kFollowing, with a scan of all
+//   slots kReconnecting  the server has lost its slots                ended kFollowing     the
+//   server has become a replica              ended any            CopyContext::stopping ended
+//
+// The cut-over finishes an import, and the tool's output calls it "ending". Each copy then writes
+// the changes that the source has made so far, and only counts later ones.
+//
+// Invariant: an older value of a key never overwrites a newer one. To that end, the copy of the
+// server that has a key is the only one that copies it. A key or a slot passes to another copy only
+// after the earlier copy has written all that it has read.
+//
+// A single port has one copy for each whole database. The class has no thread, socket or clock of
+// its own. One thread calls Step(). Any thread may call the other methods, unless they say
+// otherwise.
 #ifndef SLOTMESH_ADMIN_IMPORT_SHARD_COPY_H_
 #define SLOTMESH_ADMIN_IMPORT_SHARD_COPY_H_
 
@@ -21,30 +38,45 @@
 #include "absl/container/flat_hash_set.h"
 #include "absl/synchronization/mutex.h"
 #include "admin/import/copy_side.h"
-#include "admin/import/key_names.h"
+#include "admin/import/copy_source.h"
+#include "admin/import/key_hash_set.h"
 #include "admin/import/pacer.h"
 #include "admin/import/read_limits.h"
-#include "admin/import/source.h"
-#include "admin/import/suspects.h"
-#include "admin/writer/writer.h"
+#include "admin/import/restart_guard.h"
+#include "admin/import/side_reader.h"
+#include "admin/import/unverified_keys.h"
+#include "admin/writer/owner_link.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {
 
 class ShardCopy;
 
-// An import's rules for the keys that the destination already has.
+// What a ShardCopy needs from the destination. The methods are those of ClusterWriter, which
+// retries through failovers and slot moves. An error therefore ends the copy.
+class CopyDestination {
+ public:
+  using KeyVisitor = std::function<void(absl::Span<const node::ReplyValue>)>;
+
+  virtual ~CopyDestination() = default;
+  virtual absl::Status Write(std::vector<KeyState> states, const WriteOptions& options) = 0;
+  virtual absl::Status ForEachKey(int database, const KeyVisitor& visit) = 0;
+};
+
+// An import's rules for the keys that the destination already has. A key is "spared" if it must
+// stay although the source lacks it.
 struct CopyRules {
   // True if the destination keeps the keys of this database that the source never had.
   bool Spares(int database) const { return replace || spared_databases.contains(database); }
 
   bool replace = false;
-  bool removes_extras = false;     // The first copy deletes the keys that the source lacks.
+  bool removes_extras = false;     // The full copy deletes the keys that the source lacks.
   std::set<int> spared_databases;  // At the start, only the destination had keys in them.
 };
 
-// The shared state of one import's copies. The plain fields are set before any copy runs.
-struct ImportShared {
+// The state that all copies of one import share. The plain fields are set before any copy runs, and
+// the functions are thread-safe.
+struct CopyContext {
   static constexpr size_t kBusyKeysMax = 20;
 
   // True if the key is the destination's own, and must stay.
@@ -53,27 +85,30 @@ struct ImportShared {
   }
 
   ReadRate& rate;
-  CopySide::Kind kind = CopySide::Kind::kServer;  // Of the source.
+  ReadEnvironment environment;
+  CopySide::Kind source_kind = CopySide::Kind::kServer;
   CopyRules rules;
   // Connects to a server of the source, and starts tracking.
-  std::function<absl::StatusOr<std::unique_ptr<Source>>(const HostPort&, std::optional<int> only)>
-      open;
-  // Gives keys to the copy of the server that answers for them.
-  std::function<absl::Status(const HostPort& server, std::vector<std::string> keys)> hand_over;
-  // Slots that the source's map gives to the copy's server.
+  std::function<absl::StatusOr<std::unique_ptr<CopySource>>(const HostPort&,
+                                                            std::optional<int> whole_database)>
+      connect;
+  // Passes keys to the copy of the server to which they were redirected.
+  std::function<void(const HostPort& server, std::vector<std::string> keys)> forward_keys;
+  // The slots that the copy's server owns or imports, by the source's latest layout.
   std::function<slots::SlotSet(const ShardCopy&)> slots_of;
 
-  std::atomic<uint64_t> copied = 0;
-  std::atomic<uint64_t> changed = 0;
-  // 0 while changes are followed. In round 1 each copy copies what has changed until then, in later
-  // ones only what others hand over or what moves.
-  std::atomic<int> round = 0;
-  std::atomic<bool> ends = false;  // The threads return.
-  KeyNames copied_names;           // Only in the databases that the rules spare.
-  KeyNames copied_plainly;
+  std::atomic<uint64_t> copied = 0;   // Keys of the full copy.
+  std::atomic<uint64_t> changed = 0;  // Keys that were copied again.
+  // 0 until the cut-over. In round 1, each copy writes what has changed until then. Later rounds
+  // cover only forwarded keys and moved slots.
+  std::atomic<int> cutover_round = 0;
+  std::atomic<bool> stopping = false;  // Each copy ends as soon as it can.
+  KeyHashSet copied_names;             // Only in the databases that the rules spare.
+  KeyHashSet read_with_commands;       // The destination has refused their DUMP payloads.
 
   absl::Mutex mutex;
-  // Those that had keys at some time. One that is empty by now may have lost its last key.
+  // The databases that have had keys at some time. One that is empty stays in the set, because the
+  // removal of its last key must be copied too.
   std::set<int> databases ABSL_GUARDED_BY(mutex);
   std::set<std::string> busy_keys ABSL_GUARDED_BY(mutex);  // A Pacer has delayed them.
 };
@@ -82,145 +117,162 @@ struct ImportShared {
 struct CopyBacklog {
   uint64_t keys = 0;
   CopiedUntil copied;
-  absl::Duration time_to_end;
-  absl::Duration time_per_key;  // For a small one.
+  absl::Duration time_to_end;   // An estimate for a cut-over that begins now.
+  absl::Duration time_per_key;  // For a small key.
 };
 
 class ShardCopy {
  public:
-  // Without `source` the connection is opened by Run(), and all slots of the server are copied.
-  // With `only`, the server is a single port, and only that database is copied.
-  ShardCopy(HostPort address, std::optional<int> only, std::unique_ptr<Source> source,
-            const ClusterWriter::Environment& destination, ImportShared& shared)
-      : address_(std::move(address)),
-        only_(only),
-        now_(destination.now),
-        sleep_(destination.sleep),
-        source_(std::move(source)),
-        writer_(destination),
-        shared_(shared),
-        backlog_{.copied = {copied_until_, copied_until_}} {}
+  // With `source`, which tracks already, the copy begins with the full copy. Without it, the server
+  // is new to a running import: the copy connects by itself, and scans the server's slots. With
+  // `whole_database`, the server is a single port. Borrows `context`.
+  ShardCopy(HostPort address, std::optional<int> whole_database, std::unique_ptr<CopySource> source,
+            std::unique_ptr<CopyDestination> destination, CopyContext& context);
 
-  // `scans`: copies all keys of the server first.
-  absl::Status Run(bool scans);
+  // Makes the full copy, or one attempt to connect, or one pass over the changes and moved slots.
+  // An error is final. The copy then never counts as ended or finished. REQUIRES: !ended().
+  absl::Status Step();
 
-  // These may have changed.
-  void Hand(std::vector<std::string> keys);
-  // All keys of these slots have come to this server from that of `before`; null if nobody copied
-  // it. Those that were removed meanwhile are removed from the destination as well.
-  void CopySlots(const slots::SlotSet& slots, const ShardCopy* before);
-  // The server may be a replica by now: its copy ends then.
-  void CheckRole() { checks_role_ = true; }
+  // Accepts keys that another server has redirected to this one.
+  void AddForwardedKeys(std::vector<std::string> keys);
+  // Schedules a scan of these slots. `previous` is the copy of the server from which they have
+  // moved, or null if there is none. It must outlive this copy's steps.
+  void RescanSlots(const slots::SlotSet& slots, const ShardCopy* previous);
+  // Makes the copy end if its server has become a replica.
+  void CheckRole() { must_check_role_ = true; }
 
   const HostPort& address() const { return address_; }
   CopyBacklog backlog() const;
-  // Some keys have not been copied once.
+  // True while a scan is running or due, so that the destination may lack any key.
   bool copying() const { return copying_; }
-  // Nothing was left to do at the end of this round.
+  // True if the copy has had no work left at some time in this round of the cut-over.
   bool finished(int round) const { return ended_ || finished_round_ >= round; }
   bool ended() const { return ended_; }
 
-  // REQUIRES for these two: Run() has returned.
-  // Some of the names that the server has reported after the end began.
+  // REQUIRES for these two: no call of Step() runs or follows.
+  // Some of the names that the server has reported after the cut-over began.
   std::vector<std::string> LateKeys() const;
   // Removes from the destination the keys that the server has evicted since then, and adds them to
   // *evicted. Removes none if more keys are gone than the server has evicted or expired.
-  absl::Status FollowEvictions(KeyNames* evicted);
+  absl::Status FollowEvictions(KeyHashSet* evicted);
 
  private:
-  // The copy fails if it loses its connection so often without catching up in between.
-  static constexpr int kLossesMax = 10;
+  // The copy fails if it loses its connection more often without catching up in between.
+  static constexpr int kDisconnectsMax = 10;
   static constexpr size_t kLateKeysMax = 100'000;
 
-  struct SlotsToCopy {
+  enum class Phase : uint8_t { kFullCopy, kFollowing, kReconnecting };
+  enum class ScanKind : uint8_t {
+    kFullCopy,  // Copies all keys of the server. Removes keys only if the rules say so.
+    kRescan,    // Copies the keys of some slots, and removes those that the source has lost.
+  };
+  struct PendingRescan {
     slots::SlotSet slots;
-    const ShardCopy* before = nullptr;
-    uint64_t steps = 0;  // That it had made.
+    const ShardCopy* previous = nullptr;
+    uint64_t previous_checkpoints = 0;  // Its checkpoints_ when the slots moved.
+  };
+  // The server's counters before and after a call of CollectAllChanges().
+  struct RemovalReadings {
+    CopySource::RemovalCounts before;
+    CopySource::RemovalCounts after;
+  };
+  // The connection failures since the copy last caught up.
+  struct Outage {
+    std::optional<absl::Time> since;  // No connection has worked since then.
+    int disconnects = 0;
+    absl::Status error;  // The latest. OK before the first connection.
+  };
+  // The keys that the server has refused without naming another server, as with TRYAGAIN.
+  struct UnservedKeys {
+    std::vector<std::string> names;
+    std::optional<absl::Time> since;
+    std::string error;
+  };
+  struct Cutover {
+    absl::flat_hash_map<std::string, uint64_t> late_reports;  // Their number, by key name.
+    // The server's counters at the start. Absent if late_reports is incomplete.
+    std::optional<CopySource::RemovalCounts> removals;
+    bool begun = false;
+  };
+  // The measured times from which backlog() estimates the cut-over.
+  struct CopyTimes {
+    // By database and name. CLIENT TRACKING reports no change to a stream's groups or counters, so
+    // the cut-over copies each of these streams again.
+    absl::flat_hash_map<std::pair<int, std::string>, absl::Duration> streams;
+    absl::Duration all_streams;
+    absl::Duration small_key;
   };
 
-  absl::Status Work(bool scans);
-  absl::Status Follow();
-  // Connects again. False if nothing is left to copy here, because the server has lost its slots.
-  absl::StatusOr<bool> Reopen(absl::Status error);
-  // DATA_LOSS if the server has lost its keys in a restart. Call before its keys are written.
-  absl::Status CheckRestart();
-  // Updates key_count_. The owner of a whole database can restart while the connections stay open,
-  // so this also calls CheckRestart() if that process has changed.
-  absl::Status Recount();
-  absl::StatusOr<bool> IsReplaced();
-  // An infinite `wait` notes all changes until now.
-  absl::Status NoteChanged(absl::Duration wait);
-  // Notes all changes until now, and returns the server's drops before and after that. It repeats
-  // this a few times until both are equal, and so count exactly the drops that are noted.
-  absl::StatusOr<std::pair<Source::Drops, Source::Drops>> NoteChangedWithDrops();
-  absl::Status OnAllChanged();
-  void NoteKey(std::string name);
-  // Adds the keys that the end must copy to changed_.
-  absl::Status NoteLastChanges();
-  absl::StatusOr<std::set<int>> Databases();
+  absl::Time Now() const { return context_.environment.now(); }
+
+  // The phases.
+  absl::Status CopyAllKeys();
+  absl::Status FollowChanges();
+  void OnDisconnected(absl::Status error);
+  absl::Status Reconnect();
+  absl::Status End();
+  absl::StatusOr<bool> HasBecomeReplica();
+
+  // These collect the names of changed keys.
+  absl::Status CollectChanges(absl::Duration wait);
+  absl::Status CollectAllChanges();
+  absl::StatusOr<RemovalReadings> CollectAllChangesAndCount();
+  absl::Status OnChanges(KeyChanges changes);
+  absl::Status OnAllKeysChanged();
+  void MarkChanged(std::string name);
+  absl::Status BeginCutover();
   void PublishBacklog();
-  absl::Status CopyChanged();
-  absl::Status CopyMovedSlots();
-  // Copies the keys of `slots`, and removes those that the source has lost. The `first` walk copies
-  // all keys of the server, and removes keys only if the rules say so.
-  absl::Status Walk(const slots::SlotSet& slots, bool first);
-  absl::Status WalkDatabase(int database, const slots::SlotSet& slots, bool first);
-  absl::Status RemoveGone(int database, const slots::SlotSet& slots, const KeyNames& listed);
-  // `asks`: as Source::Take has it.
+
+  // These choose the keys to copy.
+  absl::StatusOr<std::set<int>> Databases();
+  absl::Status CopyChangedKeys();
+  absl::Status RunReadyRescans();
+  absl::Status Scan(const slots::SlotSet& slots, ScanKind kind);
+  absl::Status ScanDatabase(int database, const slots::SlotSet& slots, ScanKind kind);
+  absl::Status RemoveUnlisted(int database, const slots::SlotSet& slots, const KeyHashSet& listed);
+
+  // These copy keys. `asking` is that of CopySource::Dump(). `count` may be null.
   absl::Status Copy(int database, absl::Span<const std::string> keys, std::atomic<uint64_t>* count,
-                    bool asks = true);
-  // Returns the bytes that it has read.
-  absl::StatusOr<size_t> CopyBatch(int database, absl::Span<const std::string> keys, bool asks);
-  // Writes what `read` has taken from the source within `dump_time`, and records its cost.
-  absl::StatusOr<size_t> Write(Source::Taken read, absl::Duration dump_time,
+                    bool asking);
+  // Returns the number of bytes that it has read.
+  absl::StatusOr<size_t> CopyBatch(int database, absl::Span<const std::string> keys, bool asking);
+  // Writes a batch whose reading took `dump_time`, and records its cost. Returns its bytes.
+  absl::StatusOr<size_t> Write(CopySource::DumpResult batch, absl::Duration dump_time,
                                const WriteOptions& options);
-  absl::Status Redirect(std::vector<Source::Elsewhere> elsewhere);
-  // Records the names for ImportShared::IsSpared(). May drop the removals of spared keys.
-  void NoteNames(std::vector<KeyState>* states);
+  // May drop the removals of spared keys. Records the other names for CopyContext::IsSpared().
+  void ApplySparingRules(std::vector<KeyState>* states);
+  void FollowRedirects(std::vector<CopySource::Redirect> redirects);
 
   const HostPort address_;
-  const std::optional<int> only_;
-  const std::function<absl::Time()> now_;
-  const std::function<void(absl::Duration)> sleep_;
-  std::unique_ptr<Source> source_;
-  ClusterWriter writer_;
-  ImportShared& shared_;
-  ReadBatchSize batch_;
-  Pacer pacer_;
+  const std::optional<int> whole_database_;
+  CopyContext& context_;
+  const std::unique_ptr<CopyDestination> destination_;
+
+  // Only the thread of Step() uses these.
+  std::unique_ptr<CopySource> source_;  // Null until the first connection.
+  Phase phase_ = Phase::kFullCopy;
+  Outage outage_;
+  RestartGuard restart_guard_;
   absl::flat_hash_set<std::string> changed_;
-  size_t in_work_ = 0;  // Keys that CopyChanged() has taken from changed_.
-  // The time to copy each stream, by database and name. CLIENT TRACKING reports no change to a
-  // stream's groups or counters, so the end copies each stream again.
-  absl::flat_hash_map<std::pair<int, std::string>, absl::Duration> streams_;
-  absl::Duration time_for_streams_;
-  absl::Duration time_per_key_;
-  absl::Time copied_until_ = now_();  // Apart from the keys in pacer_.
+  size_t in_flight_ = 0;  // The number of keys that CopyChangedKeys() has taken from changed_.
+  UnservedKeys unserved_;
+  Pacer pacer_;
+  ReadBatchSize batch_size_;
+  Cutover cutover_;
+  CopyTimes times_;
+  absl::Time copied_until_;  // Earlier changes are written, apart from the keys in pacer_.
   absl::Time published_at_ = absl::InfinitePast();
-  bool noted_all_ = false;                                   // Of the first round of the end.
-  absl::flat_hash_map<std::string, uint64_t> late_reports_;  // Since then, by name.
-  std::optional<Source::Drops> drops_at_end_;  // Absent if late_reports_ is incomplete.
 
-  std::vector<std::string> unserved_;  // No server has answered for these keys.
-  std::optional<absl::Time> unserved_since_;
-  std::string unserved_why_;
-
-  std::optional<absl::Time> lost_since_;  // No connection has worked since then.
-  int losses_ = 0;
-  uint64_t key_count_ = 0;  // Of the server. It stays unchanged while restarted_ is set.
-  absl::Time counted_at_ = absl::InfinitePast();
-  bool restarted_ = false;
-  std::optional<OwnerProcess> owner_;  // Of a whole database.
-  absl::Time owner_read_at_ = absl::InfinitePast();
-
-  std::atomic<uint64_t> steps_ = 0;  // Rises when all that was read has been written.
+  // Rises at moments when all that the copy has read is written.
+  std::atomic<uint64_t> checkpoints_ = 0;
   std::atomic<int> finished_round_ = 0;
   std::atomic<bool> copying_ = true;
-  std::atomic<bool> checks_role_ = false;
+  std::atomic<bool> must_check_role_ = false;
   std::atomic<bool> ended_ = false;
   mutable absl::Mutex mutex_;
   CopyBacklog backlog_ ABSL_GUARDED_BY(mutex_);
-  std::vector<std::string> inbox_ ABSL_GUARDED_BY(mutex_);
-  std::vector<SlotsToCopy> moved_ ABSL_GUARDED_BY(mutex_);
+  std::vector<std::string> forwarded_ ABSL_GUARDED_BY(mutex_);
+  std::vector<PendingRescan> rescans_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace slotmesh::admin

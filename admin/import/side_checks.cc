@@ -7,12 +7,13 @@
 #include "absl/strings/str_split.h"
 #include "admin/resp/layout.h"
 #include "admin/view/info_fields.h"
+#include "admin/view/poll.h"
 #include "admin/writer/partial_key.h"
 
 namespace slotmesh::admin {
 namespace {
 
-constexpr absl::Duration kAckPatience = absl::Seconds(3);  // Replicas acknowledge every second.
+constexpr absl::Duration kAckTimeout = absl::Seconds(3);  // Replicas acknowledge every second.
 constexpr absl::Duration kAckPoll = absl::Milliseconds(50);
 constexpr const char* kAckWaitMillis = "250";  // Below any timeout of the connection.
 
@@ -45,6 +46,7 @@ uint64_t CountOwnReplicas(const HostPort& primary, RespClient& client) {
 uint64_t CountReplicasAt(const InfoFields& replication, uint64_t offset) {
   return std::ranges::count_if(replication, [offset](const auto& field) {
     if (!field.first.starts_with("slave")) return false;
+    // The value has the form "ip=...,port=...,offset=...".
     const InfoFields replica = absl::StrSplit(field.second, absl::ByAnyChar(",="));
     return InfoNumber(replica, "port") != 0 && InfoNumber(replica, "offset") >= offset;
   });
@@ -68,18 +70,17 @@ std::vector<std::string> FindLaggingShards(const CopySide& side, const ReadEnvir
       replicas = std::max(replicas, CountOwnReplicas(primary, *client));
     if (replicas > 0) shards.push_back({primary, InfoNumber(info, "master_repl_offset"), replicas});
   }
-  const absl::Time end = env.now() + kAckPatience;
+  const absl::Time end = env.now() + kAckTimeout;
   std::vector<std::string> lagging;
   for (const AwaitedShard& shard : shards) {
     absl::StatusOr<RespClient> client = side.open()(shard.primary);
-    while (client.ok() && CountReplicasAt(AskFields(*client, {"INFO", "replication"}),
-                                          shard.offset) < shard.replicas) {
-      if (env.now() > end) {
-        lagging.push_back(ToText(shard.primary));
-        break;
-      }
-      env.sleep(kAckPoll);
+    if (!client.ok()) continue;
+    bool caught_up = false;
+    for (Poll poll(env, end - env.now(), kAckPoll); !caught_up && poll.Next();) {
+      const InfoFields info = AskFields(*client, {"INFO", "replication"});
+      caught_up = CountReplicasAt(info, shard.offset) >= shard.replicas;
     }
+    if (!caught_up) lagging.push_back(ToText(shard.primary));
   }
   return lagging;
 }
@@ -95,6 +96,8 @@ bool DatabaseLags(RespClient& client, int database, absl::Time end, const ReadEn
   const int64_t replicas =
       std::max<int64_t>(AskOrEmpty(client, {"WAIT", "0", "0"}).integer, synced ? 1 : 0);
   if (replicas == 0) return false;
+  // A write of this connection gives WAIT an offset behind all of the copy's writes. It is async,
+  // because a synced write would change how the shard fails over.
   const std::string key = PartialKeyName("", absl::ToUnixNanos(env.now()));
   AskOrEmpty(client, {"CLIENT", "WRITE-SAFETY", "async"});
   AskOrEmpty(client, {"SET", key, "", "PX", "1000"});
@@ -108,7 +111,7 @@ bool DatabaseLags(RespClient& client, int database, absl::Time end, const ReadEn
 
 std::vector<std::string> FindLaggingDatabases(const CopySide& side, const std::set<int>& databases,
                                               const ReadEnvironment& env) {
-  const absl::Time end = env.now() + kAckPatience;
+  const absl::Time end = env.now() + kAckTimeout;
   std::vector<std::string> lagging;
   for (const int database : databases) {
     absl::StatusOr<RespClient> client = side.open()(side.seed());

@@ -22,8 +22,8 @@
 
 namespace slotmesh::admin {
 
-// How long a side may fail to answer for some of its keys.
-inline constexpr absl::Duration kSidePatience = absl::Minutes(1);
+// A side may fail to answer for some of its keys for this long, as during a failover.
+inline constexpr absl::Duration kOutageTimeout = absl::Minutes(1);
 
 // All functions are thread-safe.
 struct ReadEnvironment {
@@ -33,7 +33,7 @@ struct ReadEnvironment {
 };
 
 // True for the errors that a failover, a move or a restart can cause.
-bool IsPassingFailure(const absl::Status& status);
+bool IsTransientFailure(const absl::Status& status);
 
 // The options of a connection that waits for `server` until it is replaced. They borrow `side` and
 // `environment`.
@@ -50,7 +50,7 @@ class SideReader {
 
   void set_side(const CopySide& side) { side_ = side; }
 
-  // Returns one reading for each name, in order. UNAVAILABLE after kSidePatience.
+  // Returns one reading for each name, in order. UNAVAILABLE after kOutageTimeout.
   absl::StatusOr<std::vector<KeyReading>> Read(int database, absl::Span<const std::string> names);
   // As Source::Scan(). It does not retry, because a cursor is valid for one process only.
   absl::StatusOr<std::vector<std::string>> Scan(const HostPort& server, int database,
@@ -67,8 +67,8 @@ class SideReader {
   absl::StatusOr<Source*> Connect(const HostPort& server);
   // Tries each key that is not done. Succeeds if all are done then.
   absl::Status TryOnce(Request& request);
-  // `indexes` select keys of the request. REQUIRES with `asks`: there is only one.
-  absl::Status ReadFrom(const HostPort& server, absl::Span<const size_t> indexes, bool asks,
+  // `indexes` select keys of the request. REQUIRES with `asking`: there is only one.
+  absl::Status ReadFrom(const HostPort& server, absl::Span<const size_t> indexes, bool asking,
                         Request& request);
 
   CopySide side_;

@@ -9,7 +9,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "admin/import/plain_copy.h"
+#include "admin/import/payload_from_commands.h"
 #include "admin/resp/cause.h"
 #include "admin/view/info_fields.h"
 #include "admin/writer/payload_forms.h"
@@ -170,11 +170,11 @@ absl::StatusOr<uint64_t> Source::CountKeys() {
   return static_cast<uint64_t>(keys->integer);
 }
 
-absl::StatusOr<Source::Drops> Source::CountDrops() {
+absl::StatusOr<Source::RemovalCounts> Source::CountRemovals() {
   const absl::StatusOr<node::ReplyValue> info = data_.Ask({"INFO", "stats"});
   if (!info.ok()) return info.status();
   const InfoFields fields = ParseInfoFields(info->text);
-  return Drops{InfoNumber(fields, "evicted_keys"), InfoNumber(fields, "expired_keys")};
+  return RemovalCounts{InfoNumber(fields, "evicted_keys"), InfoNumber(fields, "expired_keys")};
 }
 
 absl::StatusOr<OwnerProcess> Source::Owner() {
@@ -219,40 +219,40 @@ absl::StatusOr<std::vector<std::string>> Source::Scan(int database, std::string*
   return keys;
 }
 
-absl::StatusOr<Source::Taken> Source::Take(int database, absl::Span<const std::string> keys,
-                                           bool asks) {
+absl::StatusOr<Source::DumpResult> Source::Dump(int database, absl::Span<const std::string> keys,
+                                                bool asking) {
   const absl::StatusOr<bool> exists = Select(database);
   if (!exists.ok()) return exists.status();
-  Taken taken;
+  DumpResult taken;
   taken.states.reserve(keys.size());
   if (!*exists) {
     for (const std::string& key : keys) taken.states.push_back({database, key});
     return taken;
   }
-  const absl::Status done = TakeSome(database, keys, /*asks=*/false, &taken);
+  const absl::Status done = TakeSome(database, keys, /*asking=*/false, &taken);
   if (!done.ok()) return done;
-  if (taken.elsewhere.empty() || !asks) return taken;
+  if (taken.redirects.empty() || !asking) return taken;
   // The slot may be on its way here, and the key be here already.
   std::vector<std::string> moved;
-  for (Elsewhere& one : std::exchange(taken.elsewhere, {})) {
+  for (Redirect& one : std::exchange(taken.redirects, {})) {
     if (CauseOfReply(one.error) == Cause::kMoved) {
       moved.push_back(std::move(one.key));
     } else {
-      taken.elsewhere.push_back(std::move(one));
+      taken.redirects.push_back(std::move(one));
     }
   }
-  const absl::Status asked = TakeSome(database, moved, /*asks=*/true, &taken);
+  const absl::Status asked = TakeSome(database, moved, /*asking=*/true, &taken);
   if (!asked.ok()) return asked;
   return taken;
 }
 
-absl::Status Source::TakeSome(int database, absl::Span<const std::string> keys, bool asks,
-                              Taken* taken) {
+absl::Status Source::TakeSome(int database, absl::Span<const std::string> keys, bool asking,
+                              DumpResult* taken) {
   if (keys.empty()) return absl::OkStatus();
   std::string requests;
   for (const std::string& key : keys) {
     for (const char* command : {ttl_command(), "DUMP"}) {
-      if (asks) node::AppendRequest(requests, {"ASKING"});
+      if (asking) node::AppendRequest(requests, {"ASKING"});
       node::AppendRequest(requests, {command, key});
     }
   }
@@ -261,7 +261,7 @@ absl::Status Source::TakeSome(int database, absl::Span<const std::string> keys, 
   for (const std::string& key : keys) {
     node::ReplyValue replies[2];
     for (node::ReplyValue& reply : replies) {
-      for (int i = asks ? 0 : 1; i < 2; ++i) {
+      for (int i = asking ? 0 : 1; i < 2; ++i) {
         absl::StatusOr<node::ReplyValue> next = data_.Next();
         if (!next.ok()) return next.status();
         reply = *std::move(next);
@@ -270,7 +270,7 @@ absl::Status Source::TakeSome(int database, absl::Span<const std::string> keys, 
     auto& [ttl, payload] = replies;
     if (IsElsewhere(ttl) || IsElsewhere(payload)) {
       const std::string& error = IsElsewhere(payload) ? payload.text : ttl.text;
-      taken->elsewhere.push_back({key, ServerIn(error, address_), error});
+      taken->redirects.push_back({key, ServerIn(error, address_), error});
       continue;
     }
     if (ttl.is_error()) refused = data_.Refusal(ttl_command(), ttl.text);
@@ -281,10 +281,10 @@ absl::Status Source::TakeSome(int database, absl::Span<const std::string> keys, 
   return refused;
 }
 
-absl::StatusOr<KeyState> Source::ReadPlainly(int database, const std::string& key, bool asks) {
+absl::StatusOr<KeyState> Source::ReadPlainly(int database, const std::string& key, bool asking) {
   const auto ask = [&](const std::vector<std::string>& words) -> absl::StatusOr<node::ReplyValue> {
     absl::StatusOr<node::ReplyValue> reply = node::ReplyValue();
-    if (asks) reply = data_.Ask({"ASKING"});
+    if (asking) reply = data_.Ask({"ASKING"});
     if (reply.ok()) reply = data_.Ask(words);
     if (!reply.ok()) return reply.status();
     if (reply->is_error()) return RefusalOf(reply->text);
@@ -297,14 +297,15 @@ absl::StatusOr<KeyState> Source::ReadPlainly(int database, const std::string& ke
   return StateOf(database, key, *std::move(payload), ttl->integer);
 }
 
-absl::StatusOr<Source::Taken> Source::TakePlainly(int database, absl::Span<const std::string> keys,
-                                                  bool asks) {
+absl::StatusOr<Source::DumpResult> Source::DumpWithCommands(int database,
+                                                            absl::Span<const std::string> keys,
+                                                            bool asking) {
   if (const absl::Status selected = Select(database).status(); !selected.ok()) return selected;
-  Taken taken;
+  DumpResult taken;
   for (const std::string& key : keys) {
-    absl::StatusOr<KeyState> state = ReadPlainly(database, key, /*asks=*/false);
-    if (asks && CauseOf(state.status()) == Cause::kMoved) {
-      state = ReadPlainly(database, key, /*asks=*/true);
+    absl::StatusOr<KeyState> state = ReadPlainly(database, key, /*asking=*/false);
+    if (asking && CauseOf(state.status()) == Cause::kMoved) {
+      state = ReadPlainly(database, key, /*asking=*/true);
     }
     const std::string error(state.status().message());
     if (state.ok()) {
@@ -312,7 +313,7 @@ absl::StatusOr<Source::Taken> Source::TakePlainly(int database, absl::Span<const
     } else if (broken()) {
       return state.status();
     } else if (SaysElsewhere(CauseOf(state.status())) || SaysChanged(CauseOf(state.status()))) {
-      taken.elsewhere.push_back({key, ServerIn(error, address_), error});
+      taken.redirects.push_back({key, ServerIn(error, address_), error});
     } else {
       const std::string message =
           absl::StrCat("the destination refuses the key \"", absl::CHexEscape(key), "\": ", error);

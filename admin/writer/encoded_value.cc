@@ -2,18 +2,150 @@
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "node/codec/crc64.h"
 #include "node/codec/dump.h"
+#include "node/codec/rdb_reader.h"
 #include "node/codec/rdb_writer.h"
 #include "node/types/load_value.h"
 #include "node/types/module_form.h"
+#include "node/types/stream_id.h"
 
 namespace slotmesh::admin {
 namespace {
 
 using node::RdbType;
 using node::ValueKind;
+
+constexpr uint64_t kLoadedItemBytes = 16;
+constexpr size_t kReleasedAtOnceBytes = 1 << 20;
+
+// REQUIRES: shape[open] is an opening bracket.
+size_t ClosingBracket(std::string_view shape, size_t open) {
+  size_t at = open + 1;
+  for (; shape[at] != ')'; ++at) {
+    if (shape[at] == '(') at = ClosingBracket(shape, at);
+  }
+  return at;
+}
+
+// Passes over a value in RDB encoding and measures it. It loads and expands nothing. Any input is
+// safe. After a failed call, the walk is unusable.
+class ValueWalk {
+ public:
+  // Borrows both.
+  ValueWalk(std::string_view bytes, const ReleaseBytes& release)
+      : bytes_(bytes), release_(release), reader_(bytes) {}
+
+  // Passes the items of `shape`, which has the letters of node::RdbForm::shape. It adds `c` for an
+  // array's cursor and `e` for the text of an array's element. False for malformed bytes, and for
+  // the letters t, r and p.
+  bool Pass(std::string_view shape);
+  // For the items that the caller reads itself.
+  node::RdbReader& reader() { return reader_; }
+
+  // Estimates the memory that the passed items take when loaded. Compression does not change it.
+  uint64_t loaded_bytes() const { return loaded_bytes_; }
+  // The expanded size of the longest string so far.
+  uint64_t longest_string() const { return longest_string_; }
+
+ private:
+  bool PassItem(char letter);
+  bool PassString();
+  bool PassModuleItems();
+  bool Repeat(uint64_t count, std::string_view shape);
+
+  const std::string_view bytes_;
+  const ReleaseBytes& release_;
+  node::RdbReader reader_;
+  size_t released_ = 0;
+  uint64_t loaded_bytes_ = 0;
+  uint64_t longest_string_ = 0;
+};
+
+bool ValueWalk::PassString() {
+  constexpr uint8_t kPacked = 0xc0;
+  constexpr uint8_t kCompressed = kPacked | static_cast<uint8_t>(node::RdbStringForm::kLzf);
+  if (reader_.at_end()) return false;
+  auto first = static_cast<uint8_t>(bytes_[reader_.position()]);
+  uint64_t stored = 0;
+  uint64_t expanded = 0;
+  if (first < kPacked) {
+    if (!reader_.Length(&stored)) return false;
+    expanded = stored;
+  } else if (first < kCompressed) {
+    stored = 1 + (uint64_t{1} << (first - kPacked));
+  } else if (first > kCompressed || !reader_.Byte(&first) || !reader_.Length(&stored) ||
+             !reader_.Length(&expanded)) {
+    return false;
+  }
+  loaded_bytes_ += expanded;
+  longest_string_ = std::max(longest_string_, expanded);
+  std::string_view unused;
+  return reader_.Raw(stored, &unused);
+}
+
+bool ValueWalk::PassModuleItems() {
+  constexpr std::string_view kByOpcode[] = {"", "l", "l", "4", "8", "s"};
+  uint64_t opcode = 0;
+  do {
+    if (!reader_.Length(&opcode) || opcode >= std::size(kByOpcode) || !Pass(kByOpcode[opcode]))
+      return false;
+  } while (opcode != 0);
+  return true;
+}
+
+bool ValueWalk::PassItem(char letter) {
+  constexpr std::string_view kByTextForm = "s88s";
+  loaded_bytes_ += kLoadedItemBytes;
+  uint64_t number = 0;
+  std::string_view unused;
+  switch (letter) {
+    case 's':
+      return PassString();
+    case 'l':
+      return reader_.Length(&number);
+    case '4':
+    case '8':
+      return reader_.Raw(letter - '0', &unused);
+    case 'i':
+      return reader_.Raw(node::kStreamIdBytes, &unused);
+    case 'm':
+      return PassModuleItems();
+    case 'a':
+      return reader_.Length(&number) && PassItem('c') && Repeat(number, "le");
+    case 'c':
+      return reader_.Length(&number) && (number == 0 || reader_.Length(&number));
+    case 'e':
+      return reader_.Length(&number) && number < kByTextForm.size() &&
+             PassItem(kByTextForm[number]);
+    default:
+      return false;
+  }
+}
+
+// Each item takes at least a byte, so a wrong count ends with the bytes.
+bool ValueWalk::Repeat(uint64_t count, std::string_view shape) {
+  while (count > 0 && Pass(shape)) --count;
+  return count == 0;
+}
+
+bool ValueWalk::Pass(std::string_view shape) {
+  if (release_ && reader_.position() - released_ >= kReleasedAtOnceBytes)
+    release_(reader_.Since(std::exchange(released_, reader_.position())));
+  for (size_t at = 0; at < shape.size(); ++at) {
+    if (shape[at] != '(') {
+      if (!PassItem(shape[at])) return false;
+      continue;
+    }
+    const size_t first = at + 1;
+    at = ClosingBracket(shape, at);
+    uint64_t count = 0;
+    if (!reader_.Length(&count) || !Repeat(count, shape.substr(first, at - first))) return false;
+  }
+  return true;
+}
 
 struct PartedForm {
   RdbType form;

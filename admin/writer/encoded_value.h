@@ -17,13 +17,16 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "admin/writer/value_walk.h"
 #include "node/codec/rdb_format.h"
 #include "node/types/value_type.h"
 
 namespace slotmesh::admin {
 
 using ByteSink = absl::FunctionRef<absl::Status(std::string_view)>;
+
+// Is notified of bytes that were read, so that a mapped file can evict them. They stay readable.
+// May be null.
+using ReleaseBytes = std::function<void(std::string_view)>;
 
 struct FreeLoadedValue {
   void operator()(node::Object* object) const { object->type->Free(object); }
@@ -45,7 +48,8 @@ class EncodedValue {
   // A hash whose fields expire has the form kHash2, whatever its bytes have.
   node::RdbType form() const;
   std::string_view body() const { return body_; }
-  // See ValueWalk for these two.
+  // An estimate of the memory that the loaded value takes, and the expanded size of its longest
+  // string.
   uint64_t loaded_bytes() const { return loaded_bytes_; }
   uint64_t longest_string() const { return longest_string_; }
 

@@ -18,7 +18,8 @@ using CommandSink = absl::FunctionRef<absl::Status(node::Args)>;
 // False for modules' values, vector sets, and keys with metadata.
 bool HasValueCommands(const EncodedValue& value);
 
-// Returns the first error of `sink` or of the value. REQUIRES: HasValueCommands(value).
+// Returns the first error of `sink` or of the value. FAILED_PRECONDITION before the first command
+// for a stream with idempotent producers or released entries. REQUIRES: HasValueCommands(value).
 absl::Status EmitValueCommands(const EncodedValue& value, std::string_view key, CommandSink sink);
 
 }  // namespace slotmesh::admin

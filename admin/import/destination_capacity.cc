@@ -1,4 +1,4 @@
-#include "admin/import/destination_room.h"
+#include "admin/import/destination_capacity.h"
 
 #include <algorithm>
 
@@ -18,7 +18,7 @@ InfoFields InfoOrEmpty(const OpenConnection& open, const HostPort& server, int d
   return StatusOfReply(server, info).ok() ? ParseInfoFields(info->text) : InfoFields();
 }
 
-DestinationRoom::DestinationRoom(const ClusterWriter::Environment& destination)
+DestinationCapacity::DestinationCapacity(const ClusterWriter::Environment& destination)
     : destination_(destination), by_hash_slot_(slots::kSlotCount) {
   const absl::StatusOr<CopySide> side = CopySide::Open(destination.member, destination.open);
   if (!side.ok()) return;
@@ -30,26 +30,30 @@ DestinationRoom::DestinationRoom(const ClusterWriter::Environment& destination)
   }
 }
 
-CopyReceiver& DestinationRoom::ReceiverOf(const CopySide::Part& part) {
+CopyReceiver& DestinationCapacity::ReceiverOf(const CopySide::Part& part) {
   const auto [known, is_new] = receivers_.try_emplace(part.name());
   if (is_new) {
     known->second = CopyReceiver::OfInfo(
-        part.name(), InfoOrEmpty(destination_.open, part.server, part.only.value_or(0)), part.only);
+        part.name(), InfoOrEmpty(destination_.open, part.server, part.whole_database.value_or(0)),
+        part.whole_database);
   }
   return known->second;
 }
 
-Arrival* DestinationRoom::ArrivalAt(int database, slots::Slot hash_slot) {
+Arrival* DestinationCapacity::ArrivalAt(int database, slots::Slot hash_slot) {
   CopyReceiver*& receiver = single_port_ ? by_database_[database] : by_hash_slot_[hash_slot];
+  // The databases of a single port are not known in advance, so each is looked up at its first key.
   if (single_port_ && receiver == nullptr)
-    receiver = &ReceiverOf({.server = destination_.member, .only = database});
+    receiver = &ReceiverOf({.server = destination_.member, .whole_database = database});
   if (receiver == nullptr || !receiver->may_evict()) return nullptr;
   return &receiver->arrivals[NodeMemory::kHashSlots];
 }
 
-Arrival* DestinationRoom::ArrivalAt(const slots::WholeDatabase& database,
-                                    const std::optional<HostPort>& owner) {
+Arrival* DestinationCapacity::ArrivalAt(const slots::WholeDatabase& database,
+                                        const std::optional<HostPort>& owner) {
   CopyReceiver* receiver = &ReceiverOf({.server = owner.value_or(destination_.member)});
+  // The database's node is not chosen yet, so a stand-in without a limit takes its place. It has
+  // the eviction policy of the member that was asked.
   if (!owner.has_value()) {
     const CopyReceiver alone{slots::Describe(database.name),
                              {.limit = {0, receiver->memory.limit.policy}}};
@@ -61,22 +65,23 @@ Arrival* DestinationRoom::ArrivalAt(const slots::WholeDatabase& database,
   return &arrival;
 }
 
-bool DestinationRoom::MayEvict(const std::set<int>& databases) {
-  for (const int database : databases) ArrivalAt(database, 0);  // A single port is asked only now.
+bool DestinationCapacity::MayEvict(const std::set<int>& databases) {
+  // On a single port, these calls add the owners of the databases to receivers_.
+  for (const int database : databases) ArrivalAt(database, 0);
   return std::ranges::any_of(receivers_, [](const auto& one) { return one.second.may_evict(); });
 }
 
-bool DestinationRoom::EvictsAnyway() const {
+bool DestinationCapacity::EvictsAnyway() const {
   return std::ranges::any_of(receivers_, [](const auto& one) { return one.second.evicts_anyway; });
 }
 
 // Behind a single port, the evicted keys may be a neighbour's.
-absl::Status DestinationRoom::CheckOutcome(uint64_t copied, uint64_t evicted) const {
+absl::Status DestinationCapacity::CheckOutcome(uint64_t copied, uint64_t evicted) const {
   if (single_port_ || EvictsAnyway() || evicted <= copied / 100) return absl::OkStatus();
   return absl::ResourceExhaustedError("all keys were written, but " + DescribeEvictions(evicted));
 }
 
-std::string DestinationRoom::Forecast() const {
+std::string DestinationCapacity::Forecast() const {
   std::vector<Overflow> overflows;
   overflows.reserve(receivers_.size());
   for (const auto& [name, receiver] : receivers_) overflows.push_back(receiver.Forecast());

@@ -1,11 +1,11 @@
-// Suspects holds the names of the keys that a running copy has not proved equal, and decides when
-// to compare them.
+// While a copy runs, a key that differs may only be waiting for its next copy. UnverifiedKeys holds
+// the names of the keys that are not known to be equal, and decides when to compare them.
 //
 // A key is due once the copy has caught up with its last change. So a difference that remains is no
 // lag, and a key that changes all the time is read only at the end. Pure and thread-compatible.
 // Holds at most one entry for each name.
-#ifndef SLOTMESH_ADMIN_IMPORT_SUSPECTS_H_
-#define SLOTMESH_ADMIN_IMPORT_SUSPECTS_H_
+#ifndef SLOTMESH_ADMIN_IMPORT_UNVERIFIED_KEYS_H_
+#define SLOTMESH_ADMIN_IMPORT_UNVERIFIED_KEYS_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -25,7 +25,7 @@ struct CopiedUntil {
   absl::Time large_keys = absl::InfinitePast();
 };
 
-class Suspects {
+class UnverifiedKeys {
  public:
   struct Summary {
     size_t all = 0;
@@ -44,21 +44,26 @@ class Suspects {
   // otherwise.
   std::vector<std::string> TakeDue(const CopiedUntil& copied);
   std::vector<std::string> TakeAll();
-  // Call when the copy has ended. All streams become suspects, and their groups count from now on.
+  // Call when the copy has ended. All streams become unverified, and their groups count from then
+  // on.
   void OnCopyEnded(absl::Time now);
 
-  // Linear in the number of suspects.
+  // Linear in the number of entries.
   Summary Summarise() const;
 
  private:
-  enum class State : uint8_t { kChanged, kUndecided, kDiffers };
-  struct Suspect {
-    absl::Time since;
+  enum class State : uint8_t {
+    kChanged,    // A side has reported a change, and the key has not been compared since.
+    kUndecided,  // It has differed, but the copy may have been behind.
+    kDiffers,    // It has differed after the copy caught up. Only a change makes it due again.
+  };
+  struct Entry {
+    absl::Time since;  // The key is due when the copy has passed this time.
     State state = State::kChanged;
   };
 
-  absl::flat_hash_map<std::string, Suspect> suspects_;
-  absl::flat_hash_set<std::string> large_;
+  absl::flat_hash_map<std::string, Entry> entries_;
+  absl::flat_hash_set<std::string> large_;         // The copy paces them, so they are due later.
   absl::flat_hash_set<std::string> due_as_large_;  // In the last TakeDue().
   absl::flat_hash_set<std::string> streams_;
   bool copy_ended_ = false;
@@ -66,4 +71,4 @@ class Suspects {
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_IMPORT_SUSPECTS_H_
+#endif  // SLOTMESH_ADMIN_IMPORT_UNVERIFIED_KEYS_H_

@@ -1,10 +1,11 @@
-// DestinationRoom adds up what a copy would write to each part of its destination, and predicts the
-// evictions (admin/planning/copy_forecast.h).
+// A destination with an eviction policy accepts every write, and makes room by deleting other keys.
+// DestinationCapacity adds up what a copy would write to each part of the destination, and predicts
+// those evictions before the first write (admin/planning/copy_forecast.h).
 //
 // Blocking and thread-compatible. It writes nothing. A server that denies INFO, or does not answer,
 // counts as one without a limit.
-#ifndef SLOTMESH_ADMIN_IMPORT_DESTINATION_ROOM_H_
-#define SLOTMESH_ADMIN_IMPORT_DESTINATION_ROOM_H_
+#ifndef SLOTMESH_ADMIN_IMPORT_DESTINATION_CAPACITY_H_
+#define SLOTMESH_ADMIN_IMPORT_DESTINATION_CAPACITY_H_
 
 #include <map>
 #include <optional>
@@ -23,10 +24,10 @@ namespace slotmesh::admin {
 // The server's INFO after selecting `database`. Empty on any error.
 InfoFields InfoOrEmpty(const OpenConnection& open, const HostPort& server, int database = 0);
 
-class DestinationRoom {
+class DestinationCapacity {
  public:
   // Borrows `destination`.
-  explicit DestinationRoom(const ClusterWriter::Environment& destination);
+  explicit DestinationCapacity(const ClusterWriter::Environment& destination);
 
   // These two return the tally for a key, which lives as long as this object. It is null if no
   // limit can cause evictions there.
@@ -39,7 +40,7 @@ class DestinationRoom {
   bool EvictsAnyway() const;
   // As DescribeEvictedKeys().
   std::string Forecast() const;
-  // Fails if a finished copy of `copied` keys has evicted over 1% as many, against the forecast.
+  // For a finished copy whose forecast had no evictions. Fails if `evicted` exceeds 1% of `copied`.
   absl::Status CheckOutcome(uint64_t copied, uint64_t evicted) const;
 
  private:
@@ -54,4 +55,4 @@ class DestinationRoom {
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_IMPORT_DESTINATION_ROOM_H_
+#endif  // SLOTMESH_ADMIN_IMPORT_DESTINATION_CAPACITY_H_

@@ -1,4 +1,4 @@
-#include "admin/import/source.h"
+#include "admin/import/copy_source.h"
 
 #include "gtest/gtest.h"
 

@@ -1,9 +1,10 @@
-// PatientClient is a connection that outlasts a server's long command, such as the DUMP of a huge
-// value. Such a command delays the replies on all of the server's connections.
+// A long command, such as the DUMP of a huge value, delays the replies on all of a server's
+// connections. SourceConnection waits through several timeouts for a reply, and records whether an
+// error calls for a new connection.
 //
 // Blocking and thread-compatible. Errors name the server.
-#ifndef SLOTMESH_ADMIN_IMPORT_PATIENT_CLIENT_H_
-#define SLOTMESH_ADMIN_IMPORT_PATIENT_CLIENT_H_
+#ifndef SLOTMESH_ADMIN_IMPORT_SOURCE_CONNECTION_H_
+#define SLOTMESH_ADMIN_IMPORT_SOURCE_CONNECTION_H_
 
 #include <functional>
 #include <optional>
@@ -20,18 +21,18 @@
 
 namespace slotmesh::admin {
 
-class PatientClient {
+class SourceConnection {
  public:
   // A reply may take this many of the connection's timeouts.
   static constexpr int kTimeoutsMax = 30;
 
   // Calls `keeps_waiting` after each timeout. It returns false once the server is not needed.
-  PatientClient(HostPort address, RespClient client, std::function<bool()> keeps_waiting)
+  SourceConnection(HostPort address, RespClient client, std::function<bool()> keeps_waiting)
       : address_(std::move(address)),
         client_(std::move(client)),
         keeps_waiting_(std::move(keeps_waiting)) {}
 
-  // As those of RespClient.
+  // As the methods of RespClient, but any error is UNAVAILABLE and marks the connection as broken.
   absl::Status Send(std::string_view requests);
   absl::StatusOr<node::ReplyValue> Next();
   absl::StatusOr<node::ReplyValue> Ask(const std::vector<std::string>& words);
@@ -56,4 +57,4 @@ class PatientClient {
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_IMPORT_PATIENT_CLIENT_H_
+#endif  // SLOTMESH_ADMIN_IMPORT_SOURCE_CONNECTION_H_

@@ -1,8 +1,9 @@
-// KeyNames is a set of keys that stores only a 64-bit hash of each database and name.
+// The names of all keys of a source may not fit into the tool's memory. KeyHashSet stores only a
+// 64-bit hash of each database and name.
 //
 // Thread-safe. Takes 10 to 20 bytes for a key.
-#ifndef SLOTMESH_ADMIN_IMPORT_KEY_NAMES_H_
-#define SLOTMESH_ADMIN_IMPORT_KEY_NAMES_H_
+#ifndef SLOTMESH_ADMIN_IMPORT_KEY_HASH_SET_H_
+#define SLOTMESH_ADMIN_IMPORT_KEY_HASH_SET_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -15,7 +16,7 @@
 
 namespace slotmesh::admin {
 
-class KeyNames {
+class KeyHashSet {
  public:
   // True if the key is new.
   bool Add(int database, std::string_view name) {
@@ -45,4 +46,4 @@ class KeyNames {
 
 }  // namespace slotmesh::admin
 
-#endif  // SLOTMESH_ADMIN_IMPORT_KEY_NAMES_H_
+#endif  // SLOTMESH_ADMIN_IMPORT_KEY_HASH_SET_H_
