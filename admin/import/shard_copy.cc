@@ -513,7 +513,13 @@ void ShardCopy::ApplySparingRules(std::vector<KeyState>* states) {
   if (!context_.rules.Spares(database)) return;
   // The reported change may belong to a key of the same name in another database, such as another
   // tenant's on a single port. It must not delete a key that the source never had.
-  if (whole_database_.has_value() || context_.rules.spared_databases.contains(database)) {
+  bool is_ambiguous =
+      whole_database_.has_value() || context_.rules.spared_databases.contains(database);
+  if (!is_ambiguous) {
+    absl::MutexLock lock(&context_.mutex);
+    is_ambiguous = context_.databases.size() > 1;
+  }
+  if (is_ambiguous) {
     std::erase_if(*states, [&](const KeyState& state) {
       return state.payload.empty() && context_.IsSpared(database, state.key);
     });

@@ -185,6 +185,18 @@ TEST_F(ShardCopyTest, AChangeOfTheSameNameDeletesNothingInASparedDatabase) {
   EXPECT_EQ(Copied("a", 7), "own");
 }
 
+TEST_F(ShardCopyTest, ReplaceKeepsAKeyWhoseNameChangesInAnotherDatabaseOfTheSource) {
+  context_.rules.replace = true;
+  source_.keys[{1, "b"}] = "old";
+  destination_.keys[{1, "a"}] = "own";
+  BeginAndCatchUp();
+  source_.Set("a", "new");
+  source_.Delete("b", 1);
+  ASSERT_EQ(Steps(first_), absl::OkStatus());
+  EXPECT_EQ(Copied("a", 1), "own");
+  EXPECT_EQ(Copied("b", 1), "");
+}
+
 TEST_F(ShardCopyTest, AnUnloadablePayloadIsReadAgainWithCommands) {
   source_.keys[{0, "c"}] = "newer form";
   destination_.unloadable = {"newer form"};
