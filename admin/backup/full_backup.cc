@@ -88,15 +88,16 @@ class FullBackupRun {
 FullBackupRun::Job FullBackupRun::Begin(const SlotCover::Need& need) const {
   Job job{need};
   const backup::ShardLayout& shard = *job.need.shard;
-  ShardSnapshot::Wish wish{.primary = shard.primary};
+  ShardSnapshot::Options snapshot_options{.primary = shard.primary};
   for (const HostPort& replica : shard.replicas) {
     const bool usable = !options_.from_primaries && !job.need.overlay &&
                         !failed_replicas_.contains(ToText(replica));
-    if (usable) wish.replica = replica;
+    if (usable) snapshot_options.replica = replica;
   }
-  if (job.need.overlay || job.need.slots != shard.slots) wish.slots = job.need.slots;
+  if (job.need.overlay || job.need.slots != shard.slots) snapshot_options.slots = job.need.slots;
   job.before_ms = NowMillis();
-  absl::StatusOr<ShardSnapshot> snapshot = ShardSnapshot::Begin(wish, options_.open, environment_);
+  absl::StatusOr<ShardSnapshot> snapshot =
+      ShardSnapshot::Begin(snapshot_options, options_.open, environment_);
   job.after_ms = NowMillis() + 1;
   job.status = snapshot.status();
   if (!snapshot.ok()) return job;

@@ -2,7 +2,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "admin/resp/backup_calls.h"
+#include "admin/view/poll.h"
 #include "node/resp/request_text.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -21,42 +23,39 @@ absl::Status SnapshotInterrupted() {
 }  // namespace
 
 absl::Status ShardSnapshot::Cut(const slots::SlotSet& slots, const backup::NodePosition* after) {
-  const absl::Time deadline =
-      after == nullptr ? absl::InfiniteFuture() : environment_.now() + kReplicaPatience;
-  absl::Status started =
+  RETURN_IF_ERROR(
       StatusOfReply(node_, client_.Ask({"SERVERBACKUP", "SNAPSHOT", slots.ToString(),
                                         after == nullptr ? "" : after->history,
-                                        absl::StrCat(after == nullptr ? 0 : after->offset)}));
-  if (!started.ok()) return started;
-  while (!environment_.interrupted()) {
-    const auto progress = AskForRecord<backup::SnapshotProgress>(node_, client_, "PROGRESS");
-    if (!progress.ok()) return progress.status();
-    if (progress->cut.has_value()) {
-      cut_ = *progress->cut;
+                                        absl::StrCat(after == nullptr ? 0 : after->offset)})));
+  // A primary is the last resort, so the tool waits for it without a limit.
+  const absl::Duration timeout = after == nullptr ? absl::InfiniteDuration() : kReplicaPatience;
+  for (Poll poll(environment_, timeout, kSnapshotPoll); poll.Next();) {
+    if (environment_.interrupted()) return SnapshotInterrupted();
+    ASSIGN_OR_RETURN(const auto progress,
+                     AskForRecord<backup::SnapshotProgress>(node_, client_, "PROGRESS"));
+    if (progress.cut.has_value()) {
+      cut_ = *progress.cut;
       return absl::OkStatus();
     }
-    if (environment_.now() > deadline)
-      return About(node_, absl::UnavailableError("it is behind its primary"));
-    environment_.sleep(kSnapshotPoll);
   }
-  return SnapshotInterrupted();
+  return About(node_, absl::UnavailableError("it is behind its primary"));
 }
 
 // Only the primary knows which slots the stream has at an offset. The snapshot fits if it lies
 // between two positions of the primary with the same slots.
-absl::StatusOr<ShardSnapshot> ShardSnapshot::BeginOnReplica(const Wish& wish,
+absl::StatusOr<ShardSnapshot> ShardSnapshot::BeginOnReplica(const Options& options,
                                                             const HostPort& replica,
                                                             const OpenConnection& open,
                                                             const CliEnvironment& environment) {
-  absl::StatusOr<RespClient> primary = open(wish.primary);
+  absl::StatusOr<RespClient> primary = open(options.primary);
   if (!primary.ok()) return primary.status();
   absl::StatusOr<RespClient> client = open(replica);
   if (!client.ok()) return client.status();
-  const auto before = AskForRecord<backup::NodePosition>(wish.primary, *primary, "POSITION");
+  const auto before = AskForRecord<backup::NodePosition>(options.primary, *primary, "POSITION");
   if (!before.ok()) return before.status();
   ShardSnapshot snapshot(replica, *std::move(client), environment);
-  if (absl::Status cut = snapshot.Cut(wish.slots, &*before); !cut.ok()) return cut;
-  const auto after = AskForRecord<backup::NodePosition>(wish.primary, *primary, "POSITION");
+  RETURN_IF_ERROR(snapshot.Cut(options.slots, &*before));
+  const auto after = AskForRecord<backup::NodePosition>(options.primary, *primary, "POSITION");
   if (!after.ok()) return after.status();
   if (!before->state.has_value() || !after->state.has_value() ||
       after->history != before->history || after->changes != before->changes) {
@@ -66,18 +65,20 @@ absl::StatusOr<ShardSnapshot> ShardSnapshot::BeginOnReplica(const Wish& wish,
   return snapshot;
 }
 
-absl::StatusOr<ShardSnapshot> ShardSnapshot::Begin(const Wish& wish, const OpenConnection& open,
+absl::StatusOr<ShardSnapshot> ShardSnapshot::Begin(const Options& options,
+                                                   const OpenConnection& open,
                                                    const CliEnvironment& environment) {
-  if (wish.replica.has_value()) {
-    absl::StatusOr<ShardSnapshot> snapshot = BeginOnReplica(wish, *wish.replica, open, environment);
+  if (options.replica.has_value()) {
+    absl::StatusOr<ShardSnapshot> snapshot =
+        BeginOnReplica(options, *options.replica, open, environment);
     if (snapshot.ok()) return snapshot;
   }
-  absl::StatusOr<RespClient> primary = open(wish.primary);
+  absl::StatusOr<RespClient> primary = open(options.primary);
   if (!primary.ok()) return primary.status();
-  ShardSnapshot snapshot(wish.primary, *std::move(primary), environment);
-  if (absl::Status cut = snapshot.Cut(wish.slots, nullptr); !cut.ok()) return cut;
+  ShardSnapshot snapshot(options.primary, *std::move(primary), environment);
+  RETURN_IF_ERROR(snapshot.Cut(options.slots, nullptr));
   if (!snapshot.cut_.state.has_value())
-    return About(wish.primary, absl::UnavailableError("it is no primary with data"));
+    return About(options.primary, absl::UnavailableError("it is no primary with data"));
   snapshot.state_ = *snapshot.cut_.state;
   return snapshot;
 }
@@ -95,7 +96,7 @@ absl::Status ShardSnapshot::Read(OnBytes on_bytes) {
     std::string bytes;
     for (uint64_t i = 0; i < kReadsInRound; ++i) {
       const absl::StatusOr<node::ReplyValue> reply = client_.Next();
-      if (absl::Status read = StatusOfReply(node_, reply); !read.ok()) return read;
+      RETURN_IF_ERROR(StatusOfReply(node_, reply));
       // The file may have grown after an earlier read has found nothing.
       if (bytes.size() == i * kReadBytes) bytes += reply->text;
     }

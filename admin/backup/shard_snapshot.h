@@ -21,7 +21,7 @@ namespace slotmesh::admin {
 
 class ShardSnapshot {
  public:
-  struct Wish {
+  struct Options {
     HostPort primary;
     std::optional<HostPort> replica;  // It is used if it can prove that its snapshot fits.
     slots::SlotSet slots = {};        // Empty: all keys.
@@ -31,7 +31,7 @@ class ShardSnapshot {
       absl::FunctionRef<absl::Status(std::string_view, const backup::SnapshotProgress&)>;
 
   // Returns when the snapshot's moment is fixed. `environment` outlives the snapshot.
-  static absl::StatusOr<ShardSnapshot> Begin(const Wish& wish, const OpenConnection& open,
+  static absl::StatusOr<ShardSnapshot> Begin(const Options& options, const OpenConnection& open,
                                              const CliEnvironment& environment);
 
   const HostPort& node() const { return node_; }
@@ -48,7 +48,8 @@ class ShardSnapshot {
 
   // The node waits until it has the stream up to `after`, if that is given.
   absl::Status Cut(const slots::SlotSet& slots, const backup::NodePosition* after);
-  static absl::StatusOr<ShardSnapshot> BeginOnReplica(const Wish& wish, const HostPort& replica,
+  static absl::StatusOr<ShardSnapshot> BeginOnReplica(const Options& options,
+                                                      const HostPort& replica,
                                                       const OpenConnection& open,
                                                       const CliEnvironment& environment);
 

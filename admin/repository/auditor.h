@@ -3,6 +3,8 @@
 // A *full* audit lists the shard and asks its ShardLog. Later audits only confirm that result with
 // a few requests: the base and the new segments exist, and no greater run has appeared. No audit
 // reads segments or pieces, so it misses flipped bits. Calls block.
+//
+// node/backup/recording_machine.h defines the terms, and shows what a primary does with a result.
 #ifndef SLOTMESH_ADMIN_REPOSITORY_AUDITOR_H_
 #define SLOTMESH_ADMIN_REPOSITORY_AUDITOR_H_
 
@@ -21,29 +23,30 @@ struct AuditRequest {
   std::string shard;
   std::vector<Segment> uploaded;  // The latest uploads of one run, in order. Not empty.
   bool full = false;
-  // The shards that own slots, sorted. If given, a full audit also looks for a Stranger.
+  // The shards that own slots, sorted. If given, a full audit also looks for a ForeignShard.
   std::vector<std::string> owners = {};
 };
 
-// A shard that has slots at the end of its log, but none in the auditing node's map.
-struct Stranger {
+// A shard that has slots at the end of its log, but none in the auditing node's map. It may belong
+// to a copy of the cluster.
+struct ForeignShard {
   std::string shard;
   int64_t last_ms = 0;
 };
 
 struct Audit {
-  ShardLog::RunSummary own;
-  std::optional<ShardLog::RunSummary> rival;  // See ShardLog::RivalOf.
+  ShardLog::RunSummary own;                           // The run of the request.
+  std::optional<ShardLog::RunSummary> competing_run;  // See ShardLog::CompetingRunOf.
   // A restore of the last upload starts from this base. Absent if there is no such restore.
   std::optional<BaseName> base;
   uint64_t base_bytes = 0;
   int64_t restorable_ms = 0;        // The primary's last restorable moment. 0: it has none.
   std::vector<std::string> shards;  // Those that have objects. Sorted. Only Auditor lists them.
   // These are from the last full audit.
-  int64_t unbroken_since_ms = 0;  // With `base`, all moments from this one on were restorable.
-  uint64_t requests = 0;
-  uint64_t listing_bytes = 0;  // An estimate of its memory.
-  Stranger stranger = {};      // The one that has recorded last.
+  int64_t unbroken_since_ms = 0;    // With `base`, all moments from this one on were restorable.
+  uint64_t requests = 0;            // To the store.
+  uint64_t listing_bytes = 0;       // An estimate of its memory.
+  ForeignShard foreign_shard = {};  // The one that has recorded last.
 };
 
 absl::StatusOr<Audit> AuditFully(Repository& repository, const AuditRequest& request);

@@ -27,7 +27,8 @@ struct RunId {
 
   std::pair<uint64_t, uint64_t> rank() const { return {generation, epoch}; }
 
-  // The ledger's generation and the shard's epoch, or more if that is needed to outrank a run.
+  // The ledger's generation and the shard's epoch, or more if that is needed to be greater than a
+  // run.
   uint64_t generation = 0;
   uint64_t epoch = 0;
   int64_t start_ms = 0;  // The time of its first mark.

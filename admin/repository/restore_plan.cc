@@ -45,7 +45,7 @@ bool IsDisowned(const Part& one, const std::vector<Part>& cuts) {
 // Keeps the longest recorded shard that no other one disowns, and all that it knows, directly or
 // through others. Turns the other cuts into overlays, because a new shard may import a slot key by
 // key before any map lists it.
-void DemoteStrangers(std::vector<Part>& cuts) {
+void DemoteForeignShards(std::vector<Part>& cuts) {
   std::multimap<int64_t, Part*> oldest_first;
   for (Part& one : cuts) {
     if (!one.cut.state->slots.empty())
@@ -92,7 +92,7 @@ std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
     cuts.push_back({.log = &log, .cut = *cut});
     shards.push_back(log.shard());
   }
-  DemoteStrangers(cuts);
+  DemoteForeignShards(cuts);
   std::ranges::stable_sort(cuts, std::greater(), [](const Part& one) {
     return std::pair(!one.overlay, one.cut.state->map_version());
   });

@@ -28,6 +28,7 @@ ShardLog::ShardLog(ShardObjects objects, bool with_discarded)
   std::ranges::sort(objects.segments);
   for (const Segment& segment : objects.segments) {
     Run& run = runs[segment.run];
+    // A promoted replica uploads its spool too, so a segment may add nothing.
     if (!run.segments.empty() && segment.end <= run.segments.back().end) continue;
     const bool follows = !run.segments.empty() && segment.begin <= run.segments.back().end;
     run.span_begin.push_back(follows ? run.span_begin.back() : segment.begin);
@@ -83,6 +84,7 @@ void ShardLog::LinkRuns() {
     if (!end.has_value() || end->run >= run.id || run.parent.has_value()) continue;
     const std::optional<size_t> earlier = IndexOf(end->run);
     if (!earlier.has_value()) continue;
+    // The restart continues the lineage only if nobody has recorded beyond its point.
     run.starts_stale = forked[*earlier] || runs_[*earlier].segments.back().end > end->offset;
     if (!run.starts_stale) run.previous = earlier;
   }
@@ -118,7 +120,7 @@ void ShardLog::AssignMoments(const std::vector<std::vector<size_t>>& lineages) {
       const RunId& id = runs_[run].id;
       const bool may_outlast =
           id == greatest || (&lineage != lineages.data() && id.rank() == greatest.rank());
-      if (!runs_[run].discarded) Claim(run, may_outlast ? INT64_MAX : greatest.start_ms - 1);
+      if (!runs_[run].discarded) AssignToRun(run, may_outlast ? INT64_MAX : greatest.start_ms - 1);
     }
     if (&lineage == lineages.data()) BridgePauses(kRestartMillisMax);
   }
@@ -132,12 +134,12 @@ void ShardLog::AssignMoments(const std::vector<std::vector<size_t>>& lineages) {
   if (!with_discarded_) return;
   const std::vector<Tenure> chosen = std::exchange(tenures_, {});
   for (size_t run = runs_.size(); run-- > 0;) {
-    if (runs_[run].discarded) Claim(run, INT64_MAX);
+    if (runs_[run].discarded) AssignToRun(run, INT64_MAX);
   }
   for (size_t i = lineages.size(); i-- > 1;) {
-    for (const size_t run : lineages[i]) Claim(run, INT64_MAX);
+    for (const size_t run : lineages[i]) AssignToRun(run, INT64_MAX);
   }
-  for (const Tenure& tenure : chosen) ClaimFree(tenure);
+  for (const Tenure& tenure : chosen) AssignFree(tenure);
 }
 
 void ShardLog::BridgePauses(int64_t longest_ms) {
@@ -150,15 +152,15 @@ void ShardLog::BridgePauses(int64_t longest_ms) {
   }
 }
 
-void ShardLog::Claim(size_t run, int64_t until_ms) {
+void ShardLog::AssignToRun(size_t run, int64_t until_ms) {
   const std::vector<Segment>& segments = runs_[run].segments;
   const size_t kept =
       CountWhile(segments, [&](const Segment& one) { return one.begin < runs_[run].limit; });
   if (kept > 0)
-    ClaimFree({runs_[run].id.start_ms, std::min(segments[kept - 1].last_ms, until_ms), run});
+    AssignFree({runs_[run].id.start_ms, std::min(segments[kept - 1].last_ms, until_ms), run});
 }
 
-void ShardLog::ClaimFree(Tenure wanted) {
+void ShardLog::AssignFree(Tenure wanted) {
   auto next = std::ranges::lower_bound(tenures_, wanted.first_ms, {}, &Tenure::last_ms);
   for (; wanted.first_ms <= wanted.last_ms; wanted.first_ms = (next++)->last_ms + 1) {
     const int64_t free_ms =
@@ -219,6 +221,7 @@ std::optional<ShardLog::Place> ShardLog::PlaceOf(size_t run, uint64_t offset) co
 const Base* ShardLog::WalkToBase(Place place, uint64_t limit, std::vector<Step>* steps) const {
   while (true) {
     const Run& run = runs_[place.run];
+    // The segments of two primaries may be mixed in this run (SAFETY 50).
     if (run.recorders.size() > 1) return nullptr;
     const uint64_t span_begin = run.span_begin[place.segment];
     const auto base = std::find_if(run.bases.rbegin(), run.bases.rend(), [&](const Base& one) {
@@ -232,6 +235,7 @@ const Base* ShardLog::WalkToBase(Place place, uint64_t limit, std::vector<Step>*
     }
     if (found && steps != nullptr) std::ranges::reverse(*steps);
     if (found) return &*base;
+    // This run has no usable base. If nothing is missing since its fork, its parent may have one.
     const auto fork =
         run.parent && span_begin <= run.fork ? PlaceOf(*run.parent, run.fork) : std::nullopt;
     if (!fork.has_value()) return nullptr;
@@ -384,7 +388,7 @@ ShardLog::RunSummary ShardLog::Summarize(const RunId& id) const {
   RunSummary summary{id, id.start_ms};
   std::optional<size_t> run = IndexOf(id);
   if (run.has_value()) summary.last_ms = runs_[*run].segments.back().last_ms;
-  summary.mixed = run.has_value() && runs_[*run].recorders.size() > 1;
+  summary.claimed_twice = run.has_value() && runs_[*run].recorders.size() > 1;
   for (; run.has_value(); run = runs_[*run].previous)
     summary.lineage_start_ms = std::min(summary.lineage_start_ms, runs_[*run].id.start_ms);
   return summary;
@@ -395,10 +399,12 @@ bool ShardLog::StartsStale(const RunId& id) const {
   return run.has_value() && runs_[*run].starts_stale;
 }
 
-std::optional<RunId> ShardLog::RivalOf(const RunId& id) const {
+std::optional<RunId> ShardLog::CompetingRunOf(const RunId& id) const {
   if (tenures_.empty() || runs_.back().id < id) return std::nullopt;
-  const RunId& rival = runs_.back().id > id ? runs_.back().id : runs_[tenures_.back().run].id;
-  return rival == id ? std::nullopt : std::optional(rival);
+  // That is the greatest run, or else the run of equal rank that has outlasted this one.
+  const RunId& competing_run =
+      runs_.back().id > id ? runs_.back().id : runs_[tenures_.back().run].id;
+  return competing_run == id ? std::nullopt : std::optional(competing_run);
 }
 
 std::optional<int64_t> ShardLog::MomentBefore(int64_t recorded_ms) const {
@@ -439,7 +445,7 @@ std::map<RunId, uint64_t> ShardLog::NeededOffsets(int64_t horizon_ms) const {
     });
     const size_t first = std::max<size_t>(begun, 1) - 1;
     const Place place{r, first, run.segments[first].begin};
-    // The rest of a mixed run could look sound without its start.
+    // The rest of a run with two claims could look sound without its start.
     keep({run.id, begun == 0 || run.recorders.size() > 1 ? 0 : place.offset});
     const Base* const base = WalkToBase(place, UINT64_MAX, nullptr);
     if (base == nullptr) {

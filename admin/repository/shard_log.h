@@ -1,11 +1,12 @@
 // The recorded history of one shard. It finds the base and the segments that give the shard's data
 // at a moment. Restores, listings, pruning and the nodes' audits all ask it (SAFETY 49).
 //
-// A *lineage* is a run with the runs that it continues, by a fork or by a restart from their very
-// end. Each moment belongs to one run, and the lineage of the greatest run chooses first. A lineage
-// that forks off a chosen one is discarded, and so are a run's writes behind the fork of its
-// successor. A log that is built `with_discarded` has both. Immutable. A look-up takes time
-// logarithmic in the number of segments. Times are Unix milliseconds.
+// node/backup/recording_machine.h defines the terms. A run continues a lineage by a fork, or by a
+// restart from the lineage's very end. Each moment belongs to one run, and the lineage of the
+// greatest run chooses first. A lineage that forks off a chosen one is discarded, and so are a
+// run's writes behind the fork of its successor. A log that is built `with_discarded` has both.
+// Immutable. A look-up takes time logarithmic in the number of segments. Times are Unix
+// milliseconds.
 #ifndef SLOTMESH_ADMIN_REPOSITORY_SHARD_LOG_H_
 #define SLOTMESH_ADMIN_REPOSITORY_SHARD_LOG_H_
 
@@ -60,7 +61,7 @@ class ShardLog {
     RunId id;
     int64_t lineage_start_ms = 0;
     int64_t last_ms = 0;
-    bool mixed = false;  // It has the objects of two primaries, so no restore uses it.
+    bool claimed_twice = false;  // It has the objects of two primaries, so no restore uses it.
   };
 
   explicit ShardLog(ShardObjects objects, bool with_discarded = false);
@@ -92,7 +93,7 @@ class ShardLog {
   // True if the run has begun with a restart from a point that another run had already passed.
   bool StartsStale(const RunId& id) const;
   // Another run whose data a restore of the latest moment takes, or will take if it continues.
-  std::optional<RunId> RivalOf(const RunId& id) const;
+  std::optional<RunId> CompetingRunOf(const RunId& id) const;
 
   // The latest moment after which the shard has recorded for `recorded_ms`. Pauses and jumps of the
   // clock do not count if they exceed a minute. Absent if the log is shorter.
@@ -113,8 +114,8 @@ class ShardLog {
     std::optional<size_t> parent;     // The index of the run that it continues.
     std::optional<size_t> previous;   // In its lineage: `parent`, or the run before its restart.
     bool starts_stale = false;
-    std::set<uint64_t> recorders;  // More than one make it mixed.
-    uint64_t fork = 0;             // The offset at which it does.
+    std::set<uint64_t> recorders;  // The tokens of its claims.
+    uint64_t fork = 0;             // The offset at which it continues `parent`.
     uint64_t limit = UINT64_MAX;   // The fork of its successor.
     bool discarded = false;
   };
@@ -137,8 +138,8 @@ class ShardLog {
   std::vector<std::vector<size_t>> SplitIntoLineages();
   void AssignMoments(const std::vector<std::vector<size_t>>& lineages);
   // Gives the run the moments up to `until_ms` that it has recorded, and that are still free.
-  void Claim(size_t run, int64_t until_ms);
-  void ClaimFree(Tenure wanted);
+  void AssignToRun(size_t run, int64_t until_ms);
+  void AssignFree(Tenure wanted);
   // Gives a run the free moments until the run that adjoins it, unless they exceed `longest_ms`.
   void BridgePauses(int64_t longest_ms);
   // True if the shard took no write between the end of `earlier` and the start of `later`.

@@ -35,11 +35,11 @@ TEST_F(ShardLogTest, Safety50ACopyHidesOnlyItsOwnMomentsAndNoneOnceItIsOutranked
   const RunId copy = Record({0, 0, 110'000}, 10).run;
   EXPECT_EQ(RunAt(115'000), copy);
   EXPECT_EQ(RunAt(150'000), kFirst);
-  EXPECT_EQ(ShardLog(objects_).RivalOf(kFirst), copy);
+  EXPECT_EQ(ShardLog(objects_).CompetingRunOf(kFirst), copy);
   const RunId higher = Record({0, 1, 160'000}, 1, {.fork = end}).run;
   EXPECT_EQ(RunAt(115'000), kFirst);
   EXPECT_EQ(RunAt(115'000, /*with_discarded=*/true), copy);
-  EXPECT_EQ(ShardLog(objects_).RivalOf(higher), std::nullopt);
+  EXPECT_EQ(ShardLog(objects_).CompetingRunOf(higher), std::nullopt);
 }
 
 TEST_F(ShardLogTest, Safety50ARestartKeepsTheLineageButACopyDoesNot) {

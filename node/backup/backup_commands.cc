@@ -2,15 +2,19 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "node/backup/backups.h"
-#include "node/backup/join_command.h"
+#include "node/codec/dump.h"
 #include "node/codec/rdb_reader.h"
 #include "node/commands/common/help.h"
+#include "node/commands/common/lookup.h"
 #include "node/engine/command_context.h"
+#include "node/keyspace/entry_codec.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "node/types/list.h"
 #include "node/types/module_form.h"
 #include "node/types/module_values.h"
 
@@ -20,6 +24,7 @@ namespace {
 using slots::KeyFlag;
 using slots::KeySpec;
 
+// The engine reads the file itself, and its other clients wait meanwhile.
 constexpr size_t kReadBytesMax = 1 << 20;
 
 void ReplyFault(CommandContext& ctx, const absl::Status& fault) {
@@ -48,12 +53,14 @@ void BackupSnapshot(CommandContext& ctx, Args args) {
   const absl::Status started = backups.readers().Start(
       ctx.client(), {slots->empty() ? std::nullopt : slots, std::string(args[3]), *offset},
       backups.source());
-  started.ok() ? ctx.reply().Ok() : ReplyFault(ctx, started);
+  if (!started.ok()) return ReplyFault(ctx, started);
+  ctx.reply().Ok();
 }
 
 void BackupProgress(CommandContext& ctx, Args) {
   const auto progress = ctx.family<Backups>().readers().Progress(ctx.client());
-  progress.ok() ? ctx.reply().Bulk(backup::ToJson(*progress)) : ReplyFault(ctx, progress.status());
+  if (!progress.ok()) return ReplyFault(ctx, progress.status());
+  ctx.reply().Bulk(backup::ToJson(*progress));
 }
 
 // SERVERBACKUP READ offset bytes
@@ -64,7 +71,8 @@ void BackupRead(CommandContext& ctx, Args args) {
     return ctx.reply().Error(errors::kSyntax);
   }
   auto content = ctx.family<Backups>().readers().Read(ctx.client(), *offset, *bytes);
-  content.ok() ? ctx.reply().BulkOwned(*std::move(content)) : ReplyFault(ctx, content.status());
+  if (!content.ok()) return ReplyFault(ctx, content.status());
+  ctx.reply().BulkOwned(*std::move(content));
 }
 
 // A restore cannot use the single port, because it knows no user's password.
@@ -90,6 +98,54 @@ void BackupModuleData(CommandContext& ctx, Args args) {
   const absl::Status loaded = modules->LoadAux(reader);
   if (!loaded.ok()) return ReplyFault(ctx, loaded);
   ctx.MarkChanged();
+  ctx.reply().Ok();
+}
+
+std::string JoinPieces(const List& pieces) {
+  size_t bytes = 0;
+  pieces.type->VisitElements(pieces, [&bytes](std::string_view piece) { bytes += piece.size(); });
+  std::string payload;
+  payload.reserve(bytes);
+  pieces.type->VisitElements(pieces, [&payload](std::string_view piece) { payload += piece; });
+  return payload;
+}
+
+// SERVERBACKUP JOIN pieces destination
+//
+// This is RESTORE for a payload that is too large for one request. The pieces wait in an ordinary
+// list, so they replicate, move with their slot, count towards maxmemory and expire as any key
+// does. The destination must be absent, and gets the list's deadline. The list is deleted even if
+// its payload is bad.
+void BackupJoin(CommandContext& ctx, Args /*args*/) {
+  const HashedKey source = ctx.Key(2);
+  const HashedKey destination = ctx.Key(3);
+  if (ctx.db().FindWrite(destination, ctx.now_ms())) return ctx.reply().Error(errors::kBusyKey);
+  EntryRef ref;
+  List* pieces = nullptr;
+  if (!FindObjectToWrite(ctx, source, &ref, &pieces)) return;
+  if (pieces == nullptr) return ctx.reply().Error(errors::kNoSuchKey);
+  const UnixMillis expiry = ref->expiry();
+  const std::string payload = JoinPieces(*pieces);
+  // The list goes first, so that the node holds the data twice and not three times.
+  ctx.db().Delete(source, ctx.now_ms(), /*lazy=*/false);
+  ctx.MarkChanged();
+
+  // A replica or a replay gets only payloads that a primary has checked.
+  const bool from_copy = IsFromAnotherCopy(ctx.origin());
+  TypeSettings settings = ctx.engine().type_settings;
+  settings.sanitize = !from_copy;
+  const absl::StatusOr<DumpedValue> value = OpenDump(payload, /*any_version=*/from_copy);
+  const absl::StatusOr<Entry*> entry =
+      value.ok() ? LoadEntry(destination.bytes, *value, expiry, settings, ctx.client().database)
+                 : value.status();
+  if (entry.ok()) ctx.db().Insert(destination, *entry, ctx.now_ms());
+  ctx.Notify(kNotifyGeneric, "del", source.bytes);
+  if (!entry.ok()) {
+    // A replica does not check the payload, so it gets only the deletion.
+    if (ctx.wants_effects()) ctx.Effect({"DEL", source.bytes});
+    return ctx.reply().Error(value.ok() ? errors::kBadDataFormat : errors::kBadPayload);
+  }
+  ctx.Notify(kNotifyGeneric, "restore", destination.bytes);
   ctx.reply().Ok();
 }
 

@@ -1,7 +1,7 @@
 // The interface through which backups learn about the node's place in its cluster.
 //
-// StandaloneSource implements it for a server alone, and node/member for a member. Engine thread
-// only.
+// Backups has an implementation for a standalone server, and node/member has one for a member.
+// Engine thread only.
 #ifndef SLOTMESH_NODE_BACKUP_BACKUP_SOURCE_H_
 #define SLOTMESH_NODE_BACKUP_BACKUP_SOURCE_H_
 

@@ -1,8 +1,10 @@
 #include "node/backup/backups.h"
 
 #include <filesystem>
+#include <string>
 #include <utility>
 
+#include "node/engine/access_control.h"
 #include "node/process/cpu_list.h"
 #include "slots/base/plain_text.h"
 #include "slots/base/strings.h"
@@ -10,6 +12,48 @@
 
 namespace slotmesh::node {
 namespace {
+
+// A server outside cluster mode is one shard with all hash slots. Its record has the users, but no
+// settings, because those are in the server's own file.
+class StandaloneSource final : public BackupSource {
+ public:
+  explicit StandaloneSource(const Engine& engine) : engine_(engine) {}
+
+  std::optional<backup::ShardState> Describe() const override;
+  uint64_t slot_changes() const override { return 0; }
+  bool IsSurelyPrimary() const override { return true; }
+  BaseTaker WhoTakesBases() const override { return BaseTaker::kPrimary; }
+  bool AllShardsAreCurrent() const override { return true; }
+  backup::Layout LayoutFor(const Client& client) const override;
+  backup::ClusterRecord Record() const override;
+  std::optional<std::string> RecordVersion() const override { return std::nullopt; }
+
+ private:
+  const Engine& engine_;
+};
+
+std::optional<backup::ShardState> StandaloneSource::Describe() const {
+  return backup::ShardState{.shard = backup::kStandaloneShard,
+                            .slots = slots::SlotSet::All(),
+                            .assigned = slots::SlotSet::All(),
+                            .shards = {backup::kStandaloneShard},
+                            .ordinary_databases = engine_.keyspace.database_count()};
+}
+
+backup::Layout StandaloneSource::LayoutFor(const Client& /*client*/) const {
+  return {.shards = {{.id = backup::kStandaloneShard, .slots = slots::SlotSet::All()}}};
+}
+
+backup::ClusterRecord StandaloneSource::Record() const {
+  backup::ClusterRecord record;
+  for (const auto& [name, user] : engine_.access.users().all()) {
+    // Each server starts with this user, so restoring it could only remove a password.
+    const bool stock = name == kDefaultUserName && user->unrestricted() && user->enabled() &&
+                       user->needs_no_password();
+    if (!stock) record.users[name] = user->Describe();
+  }
+  return record;
+}
 
 // Returns the spool's bytes. The node keeps its id and its last run, by which it may record to the
 // same repository again.
@@ -25,7 +69,7 @@ uint64_t ClearSpool(const SpoolNotes& notes) {
 Backups::Backups(Environment environment)
     : env_(std::move(environment)),
       engine_(env_.snapshots.save.engine),
-      standalone_(engine_),
+      standalone_(std::make_unique<StandaloneSource>(engine_)),
       readers_(env_.snapshots, env_.replication, env_.clients) {}
 
 int64_t Backups::MonotonicMillis() const { return engine_.clock.MonotonicNanos() / kNanosPerMilli; }
@@ -36,8 +80,9 @@ void Backups::Begin() {
   const SpoolNotes& notes =
       notes_.emplace(std::filesystem::absolute(engine_.config.dbfilename + ".spool", ignored));
   const std::string earlier = notes.Read(SpoolNotes::Note::kTarget);
-  if (const uint64_t lost = earlier == engine_.config.backup_target ? 0 : ClearSpool(notes);
-      lost > 0) {
+  // The spool continues a log in the earlier repository, and is useless in another one.
+  const uint64_t lost = earlier == engine_.config.backup_target ? 0 : ClearSpool(notes);
+  if (lost > 0) {
     env_.log.Warning(StrCat("Backup: backup-target has changed. Discarding the last ", lost,
                             " bytes of the log, which ", earlier, " may lack."));
   }
@@ -51,6 +96,7 @@ void Backups::FollowTarget(const SpoolNotes& notes) {
     stop_by_ms_ = MonotonicMillis() + kStopMillis;
   }
   if (stop_by_ms_.has_value()) {
+    // The engine must not wait, so each tick checks the uploads, and then the end of the threads.
     if (!recorder_->Drained() && MonotonicMillis() < *stop_by_ms_) return;
     if (!recorder_->Stop()) return;
     if (const uint64_t lost = recorder_->Status().spool_bytes;
@@ -66,6 +112,7 @@ void Backups::FollowTarget(const SpoolNotes& notes) {
   if (recorder_ != nullptr || target.empty() || engine_.config.arbiter) return;
   notes.Write(SpoolNotes::Note::kTarget, target);
   env_.log.Notice(StrCat("Backup: recording to ", target, "."));
+  // The recorder's threads inherit these processors.
   const CpuScope place(engine_.config.bio_cpulist);
   recorder_ = std::make_unique<Recorder>(
       Recorder::Environment{env_.snapshots, env_.replication, *source_, env_.log}, notes);

@@ -10,10 +10,10 @@
 #include <memory>
 #include <optional>
 
+#include "node/backup/backup_source.h"
 #include "node/backup/recorder.h"
 #include "node/backup/snapshot_readers.h"
 #include "node/backup/spool_notes.h"
-#include "node/backup/standalone_source.h"
 #include "node/clients/client_table.h"
 #include "node/commands/server/info_text.h"
 #include "node/replication/replication.h"
@@ -23,7 +23,8 @@ namespace slotmesh::node {
 
 class Backups {
  public:
-  // A recording that ends may take this long to upload its rest.
+  // A recording that ends may take this long to upload its rest. A shutdown waits less, because the
+  // next process uploads what is left.
   static constexpr int64_t kStopMillis = 15'000;
   static constexpr int64_t kShutdownMillis = 3000;
 
@@ -68,8 +69,8 @@ class Backups {
 
   const Environment env_;
   Engine& engine_;
-  const StandaloneSource standalone_;
-  const BackupSource* source_ = &standalone_;
+  const std::unique_ptr<const BackupSource> standalone_;
+  const BackupSource* source_ = standalone_.get();
   SnapshotReaders readers_;
   std::optional<SpoolNotes> notes_;  // Present between Begin() and Close().
   std::unique_ptr<Recorder> recorder_;

@@ -4,6 +4,7 @@
 
 #include "admin/repository/contents.h"
 #include "admin/repository/stored_file.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/time_units.h"
 
 namespace slotmesh::node {
@@ -21,7 +22,7 @@ void Housekeeper::Audit(const backup::AuditRequest& request) {
   worker_.Wake();
 }
 
-void Housekeeper::KeepRecord(int64_t ms, std::string json) {
+void Housekeeper::StoreRecord(int64_t ms, std::string json) {
   const std::lock_guard lock(mutex_);
   if (requests_.record != nullptr && requests_.record->json == json) return;
   requests_.record = json.empty() ? nullptr : std::make_shared<Record>(Record{ms, std::move(json)});
@@ -46,21 +47,19 @@ absl::StatusOr<bool> Housekeeper::Step() {
   lock.unlock();
   const auto& [record, audit, base] = requests;
   if ((!record || record->stored) && !audit && !base) return false;
-  const absl::StatusOr<backup::Repository*> connected = worker_.Connect();
-  if (!connected.ok()) return connected.status();
-  backup::Repository& repository = **connected;
-  absl::Status status = StepRecord(repository, requests);
-  if (status.ok()) status = StepAudit(repository, requests);
-  if (status.ok() && base) status = StepBase(repository, base);
-  if (!status.ok()) return status;
+  ASSIGN_OR_RETURN(backup::Repository* const repository, worker_.Connect());
+  RETURN_IF_ERROR(StepRecord(*repository, requests));
+  RETURN_IF_ERROR(StepAudit(*repository, requests));
+  if (base) RETURN_IF_ERROR(StepBase(*repository, base));
   return true;
 }
 
-// A copy of the cluster or a clock that was ahead may have left a later record.
 absl::Status Housekeeper::StepRecord(backup::Repository& repository, const Requests& requests) {
   if (requests.record == nullptr) return absl::OkStatus();
   Record& record = *requests.record;
   if (record.stored && requests.audit != nullptr) {
+    // A copy of the cluster or a clock that was ahead may have left a later record, which a restore
+    // would prefer.
     const int64_t now_ms = clock_.WallMicros() / kMicrosPerMilli + 1;
     const absl::StatusOr<int64_t> in_force = backup::FindClusterRecord(repository, now_ms);
     if (!in_force.ok() && !absl::IsNotFound(in_force.status())) return in_force.status();
@@ -68,23 +67,23 @@ absl::Status Housekeeper::StepRecord(backup::Repository& repository, const Reque
     if (!record.stored) record.ms = now_ms;
   }
   if (record.stored) return absl::OkStatus();
-  absl::Status status = repository.Put(backup::ClusterRecordName(record.ms), record.json);
-  if (status.ok()) status = repository.CheckIdentity();
-  record.stored = status.ok();
-  return status;
+  RETURN_IF_ERROR(repository.Put(backup::ClusterRecordName(record.ms), record.json));
+  RETURN_IF_ERROR(repository.CheckIdentity());
+  record.stored = true;
+  return absl::OkStatus();
 }
 
 absl::Status Housekeeper::StepAudit(backup::Repository& repository, const Requests& requests) {
   if (requests.audit == nullptr) return absl::OkStatus();
   const BufferCharge listing(buffers_, auditor_.listing_bytes());
-  const absl::StatusOr<backup::Audit> audit = auditor_.Run(repository, *requests.audit);
-  if (!audit.ok()) return audit.status();
+  ASSIGN_OR_RETURN(const backup::Audit audit, auditor_.Run(repository, *requests.audit));
   const std::lock_guard lock(mutex_);
-  if (requests_.audit == requests.audit) requests_.audit.reset();
-  results_.audit = *audit;
+  if (requests_.audit == requests.audit) requests_.audit.reset();  // A newer request stays.
+  results_.audit = audit;
   return absl::OkStatus();
 }
 
+// A step stores only one piece, so that audits continue during a long upload.
 absl::Status Housekeeper::StepBase(backup::Repository& repository,
                                    const std::shared_ptr<BaseUpload>& upload) {
   backup::Base& base = upload->base;
@@ -94,23 +93,24 @@ absl::Status Housekeeper::StepBase(backup::Repository& repository,
   lock.unlock();
   const uint64_t left = upload->file->size() - stored.bytes;
   if (left == 0) {
-    absl::Status status = backup::StoreManifest(repository, base);
+    RETURN_IF_ERROR(backup::StoreManifest(repository, base));
     lock.lock();
-    if (!status.ok() || requests_.base != upload) return status;
+    // A base that was replaced meanwhile must not count as its successor.
+    if (requests_.base != upload) return absl::OkStatus();
     requests_.base.reset();
     results_.stored_base = base.name;
-    return status;
+    return absl::OkStatus();
   }
   const int64_t begin_ns = clock_.MonotonicNanos();
   const uint64_t bytes = std::min<uint64_t>(left, backup::PieceBytesFor(rate));
   const BufferCharge piece_and_object(buffers_, 2 * MemoryOfString(bytes));
-  const auto piece = upload->file->Read(stored.bytes, bytes);
-  absl::Status status =
-      piece.ok() ? backup::AppendPiece(repository, *piece, &stored) : piece.status();
-  if (!status.ok() || rate == 0) return status;
-  worker_.Pause(absl::Seconds(static_cast<double>(piece->size()) / static_cast<double>(rate)) -
-                absl::Nanoseconds(clock_.MonotonicNanos() - begin_ns));
-  return status;
+  ASSIGN_OR_RETURN(const std::string piece, upload->file->Read(stored.bytes, bytes));
+  RETURN_IF_ERROR(backup::AppendPiece(repository, piece, &stored));
+  if (rate == 0) return absl::OkStatus();  // There is no limit.
+  const absl::Duration allowed =
+      absl::Seconds(static_cast<double>(piece.size()) / static_cast<double>(rate));
+  worker_.Pause(allowed - absl::Nanoseconds(clock_.MonotonicNanos() - begin_ns));
+  return absl::OkStatus();
 }
 
 }  // namespace slotmesh::node

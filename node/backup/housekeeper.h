@@ -41,7 +41,7 @@ class Housekeeper {
   void Audit(const backup::AuditRequest& request);
   // Stores the users and settings as those from `ms` on, if they have changed. Each audit stores
   // them again if another record has come into force. An empty `json` ends that.
-  void KeepRecord(int64_t ms, std::string json);
+  void StoreRecord(int64_t ms, std::string json);
 
   void set_rate_limit(uint64_t bytes_per_second);
   Results TakeResults();

@@ -20,7 +20,7 @@ class LocalOutput final : public OutputFile {
 
 }  // namespace
 
-LocalSnapshot::LocalSnapshot(const Environment& environment, Wish wish)
+LocalSnapshot::LocalSnapshot(const Environment& environment, Options options)
     : host_(environment.save.snapshots.host()) {
   std::error_code ignored;  // Create() reports it.
   auto file = LocalFile::Create(std::filesystem::current_path(ignored));
@@ -29,10 +29,11 @@ LocalSnapshot::LocalSnapshot(const Environment& environment, Wish wish)
     return;
   }
   file_ = *std::move(file);
-  const auto may_begin = [&engine = environment.save.engine, wanted = std::move(wish.may_begin)] {
+  const auto may_begin = [&engine = environment.save.engine,
+                          wanted = std::move(options.may_begin)] {
     return !engine.loading.any() && wanted();
   };
-  const auto on_begin = [begun = std::move(wish.on_begin)] {
+  const auto on_begin = [begun = std::move(options.on_begin)] {
     begun();
     return absl::OkStatus();
   };
@@ -44,7 +45,7 @@ LocalSnapshot::LocalSnapshot(const Environment& environment, Wish wish)
   save_ = std::make_unique<BackgroundSave>(
       environment.save, BackgroundSave::Job{.file = std::make_unique<LocalOutput>(file_),
                                             .notes = environment.notes,
-                                            .slots = wish.slots,
+                                            .slots = options.slots,
                                             .may_begin = may_begin,
                                             .on_begin = on_begin,
                                             .on_end = on_end});

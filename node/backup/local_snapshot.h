@@ -23,13 +23,13 @@ class LocalSnapshot {
     BackgroundSave::Environment save;
     std::function<RdbNotes()> notes;
   };
-  struct Wish {
+  struct Options {
     std::optional<slots::SlotSet> slots = {};  // Absent: all keys.
     std::function<bool()> may_begin;
     std::function<void()> on_begin;  // The file will have the data of this moment.
   };
 
-  LocalSnapshot(const Environment& environment, Wish wish);
+  LocalSnapshot(const Environment& environment, Options options);
   ~LocalSnapshot();
   LocalSnapshot(const LocalSnapshot&) = delete;
   LocalSnapshot& operator=(const LocalSnapshot&) = delete;

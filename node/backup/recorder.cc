@@ -26,7 +26,7 @@ Recorder::Recorder(const Environment& environment, const SpoolNotes& notes)
              [this] { uploader_.worker().Wake(); }),
       uploader_(engine_.clock, spool_, notes, env_.snapshots.save.snapshots.buffers()),
       housekeeper_(engine_.clock, env_.snapshots.save.snapshots.buffers()),
-      surveyor_(engine_.clock, env_.snapshots.save.snapshots.buffers()) {
+      scanner_(engine_.clock, env_.snapshots.save.snapshots.buffers()) {
   env_.replication.replicas().set_tap(this);
 }
 
@@ -58,13 +58,16 @@ bool Recorder::MayMark() const {
          !paused && !env_.replication.handing_over();
 }
 
+// One delayed mark covers all writes within kMarkMillis, so a write costs no mark of its own.
 void Recorder::ScheduleMark() {
   if (closed() || engine_.replication.is_replica) return;
   mark_scheduled_ = true;
   env_.snapshots.save.post_after(std::chrono::milliseconds(backup::kMarkMillis),
                                  lifetime_.Guard([this] {
                                    mark_scheduled_ = false;
-                                   machine_.leads() ? MarkWrites() : Step();
+                                   // A node that has just become primary must begin its run.
+                                   if (!machine_.records_as_primary()) return Step();
+                                   MarkWrites();
                                  }));
 }
 
@@ -82,6 +85,7 @@ void Recorder::OnMark(std::string_view text) {
   std::optional<backup::Mark> mark = backup::Mark::Parse(text);
   if (!mark.has_value()) return;
   StreamPoint now = Now();
+  // A replica spools from its backlog, which ends with this mark.
   now.offset = backlog().end();
   Perform(machine_.OnPrimaryMark(now, *std::move(mark)));
   if (machine_.state() != nullptr) SetSource(machine_.state()->source);
@@ -97,6 +101,7 @@ std::optional<backup::ShardState> Recorder::DescribePrimary() {
   if (!engine_.replication.is_replica) state = env_.source.Describe();
   if (!state.has_value()) return state;
   if (state->clustered) SetSource(state->source);
+  // A standalone server has no ledger to name it, so it draws an id and keeps it in a note.
   if (access_.source.empty()) SetSource(Replicas::RandomId(engine_));
   state->source = access_.source;
   state->recorder = token_;
@@ -106,14 +111,16 @@ std::optional<backup::ShardState> Recorder::DescribePrimary() {
 RecordingTick Recorder::GatherTick() {
   std::optional<backup::ShardState> state = DescribePrimary();
   Replicas& replicas = env_.replication.replicas();
+  // The spool reads the backlog, which a primary without replicas would not keep.
   if (state.has_value() && MayMark() && !replicas.streaming()) replicas.BeginStream();
   const Config& config = engine_.config;
   const Housekeeper::Results results = housekeeper_.TakeResults();
-  const Surveyor::Results surveyed = surveyor_.TakeResults();
+  const LogScanner::Results scanned = scanner_.TakeResults();
+  // The status has room for one error. That of the log comes first, because it loses moments.
   std::string error = uploader_.worker().state().error;
   if (error.empty() && machine_.base_pending()) error = snapshot_error_;
   if (error.empty()) error = housekeeper_.worker().state().error;
-  if (error.empty()) error = surveyor_.worker().state().error;
+  if (error.empty()) error = scanner_.worker().state().error;
   return {.now = Now(),
           .settings = {.upload_interval_ms = config.backup_upload_interval,
                        .base_every_ms = config.backup_base_every * kMillisPerSecond,
@@ -128,16 +135,17 @@ RecordingTick Recorder::GatherTick() {
           .uploaded = uploader_.TakeUploaded(),
           .stored_base = results.stored_base,
           .audit = results.audit,
-          .survey = surveyed.survey,
-          .held_keep_ms = surveyed.held_keep_ms,
+          .background_audit = scanned.background_audit,
+          .held_keep_ms = scanned.held_keep_ms,
           .base_runs = snapshot_ != nullptr || results.has_base};
 }
 
 void Recorder::Step() {
+  // A mark within a transaction or a script would let a restore end in the middle of it.
   if (closed() || engine_.loading.active || engine_.journal.in_unit()) return;
   PollSnapshot();
   Perform(machine_.OnTick(GatherTick()));
-  KeepClusterRecord();
+  StoreClusterRecord();
   ConfigureWorkers();
 }
 
@@ -148,14 +156,15 @@ void Recorder::Perform(const RecordingOutput& out) {
   for (const std::string& text : out.warnings) env_.log.Warning(StrCat("Backup: ", text, "."));
   for (const std::string& text : out.notices) env_.log.Notice(StrCat("Backup: ", text, "."));
   if (out.clears_spool_error) spool_.ClearError();
-  if (out.ends_chain) {
+  if (out.stops_spooling) {
     SpoolStream();
     spool_.EndSegment(/*due=*/true);
     spooled_.reset();
   }
-  if (out.begins_chain) spooled_ = backlog().end();
-  if (out.ends_chain || out.begins_chain)
-    notes_.Write(Note::kIntact, out.begins_chain ? "yes" : "");
+  if (out.starts_spooling) spooled_ = backlog().end();
+  // The next process reads this note as PreviousProcess::intact.
+  if (out.stops_spooling || out.starts_spooling)
+    notes_.Write(Note::kIntact, out.starts_spooling ? "yes" : "");
   if (!out.mark.empty()) {
     const std::string_view words[] = {"PING", out.mark};
     engine_.journal.Append({.origin = Origin::kControl, .argv = words});
@@ -166,8 +175,8 @@ void Recorder::Perform(const RecordingOutput& out) {
     spool_.EndSegment(/*due=*/out.segment_end == SegmentEnd::kUpload);
   if (out.drops_spool_up_to.has_value()) spool_.DropUpTo(*out.drops_spool_up_to);
   if (out.audit.has_value()) housekeeper_.Audit(*out.audit);
-  if (out.survey.has_value()) surveyor_.Survey(*out.survey);
-  if (out.pruning.has_value() && env_.source.AllShardsAreCurrent()) surveyor_.Prune(*out.pruning);
+  if (out.background_audit.has_value()) scanner_.Audit(*out.background_audit);
+  if (out.pruning.has_value() && env_.source.AllShardsAreCurrent()) scanner_.Prune(*out.pruning);
   if (out.takes_base) TakeBase();
 }
 
@@ -182,7 +191,7 @@ void Recorder::SpoolStream() {
 
 void Recorder::TakeBase() {
   const auto may_begin = [this] {
-    if (machine_.leads()) return MayMark();
+    if (machine_.records_as_primary()) return MayMark();
     // A base lacks staged keys, and only a primary can journal them again.
     return machine_.state() != nullptr && env_.replication.MirrorsStream() &&
            !engine_.role->StagesMoves();
@@ -191,19 +200,20 @@ void Recorder::TakeBase() {
     const PrimaryLink* const link = env_.replication.link();
     base_ = {.name = {.token = absl::Uniform<uint32_t>(engine_.random)},
              .manifest = {.database = link == nullptr ? 0 : link->database()}};
-    if (machine_.leads()) engine_.journal.NoteCopy();
+    // A replay begins at the base, so the stream must not rely on an earlier SELECT.
+    if (machine_.records_as_primary()) engine_.journal.NoteCopy();
     Perform(machine_.OnSnapshotBegun(Now(), &base_));
   };
   housekeeper_.StoreBase(nullptr);
   snapshot_.reset();
   snapshot_ = std::make_unique<LocalSnapshot>(
-      env_.snapshots, LocalSnapshot::Wish{.may_begin = may_begin, .on_begin = on_begin});
-  if (machine_.leads()) snapshot_->TryToBegin();
+      env_.snapshots, LocalSnapshot::Options{.may_begin = may_begin, .on_begin = on_begin});
+  if (machine_.records_as_primary()) snapshot_->TryToBegin();
 }
 
 void Recorder::PollSnapshot() {
   if (snapshot_ == nullptr) return;
-  // Without a chain, a snapshot that still waits would never begin.
+  // Once the node has stopped spooling, a snapshot that still waits would never begin.
   if (machine_.state() == nullptr && !snapshot_->begun()) return snapshot_.reset();
   snapshot_->Poll();
   const std::optional<absl::Status> result = snapshot_->result();
@@ -216,14 +226,15 @@ void Recorder::PollSnapshot() {
       std::make_shared<Housekeeper::BaseUpload>(Housekeeper::BaseUpload{base_, snapshot->file()}));
 }
 
-void Recorder::KeepClusterRecord() {
+void Recorder::StoreClusterRecord() {
   std::optional<std::string> version;
   // A record without a version is compared once a second.
-  if (machine_.keeps_cluster_record())
+  if (machine_.stores_cluster_record())
     version = env_.source.RecordVersion().value_or(StrCat(engine_.turn_ns / kNanosPerSecond));
-  if (std::exchange(record_version_, version) == version) return;
-  housekeeper_.KeepRecord(Now().wall_ms,
-                          version.has_value() ? backup::ToJson(env_.source.Record()) : "");
+  if (version == record_version_) return;
+  record_version_ = version;
+  housekeeper_.StoreRecord(Now().wall_ms,
+                           version.has_value() ? backup::ToJson(env_.source.Record()) : "");
 }
 
 void Recorder::SetSource(const std::string& source) {
@@ -240,11 +251,12 @@ void Recorder::ConfigureWorkers() {
        config.backup_s3_addressing, config.backup_s3_proxy, config.backup_s3_sse,
        config.backup_s3_sse_kms_key_id},
       config.backup_key_file};
-  access_.sets_up = false;
+  // Only one of the threads may create the repository, so that they do not race.
+  access_.creates_repository = false;
   housekeeper_.worker().Configure(access_);
-  surveyor_.worker().Configure(access_);
+  scanner_.worker().Configure(access_);
   housekeeper_.set_rate_limit(config.backup_rate_limit);
-  access_.sets_up = machine_.sets_up();
+  access_.creates_repository = machine_.creates_repository();
   uploader_.worker().Configure(access_);
 }
 
@@ -252,11 +264,13 @@ void Recorder::ConfigureWorkers() {
 
 void Recorder::Close() {
   if (closed()) return;
-  // A replica that takes over after a shutdown would not have a last mark.
-  const bool stops = engine_.config.backup_target != target();
+  // A replica that takes over after a shutdown would not have a last mark, so a primary with
+  // replicas puts one only if the whole recording ends.
+  const bool recording_ends = engine_.config.backup_target != target();
   Replicas& replicas = env_.replication.replicas();
-  Perform(
-      machine_.Close(Now(), !engine_.replication.is_replica && (stops || replicas.count() == 0)));
+  const bool with_last_mark =
+      !engine_.replication.is_replica && (recording_ends || replicas.count() == 0);
+  Perform(machine_.Close(Now(), with_last_mark));
   snapshot_.reset();
   spooled_.reset();
   replicas.set_tap(nullptr);
@@ -270,7 +284,7 @@ bool Recorder::Drained() const {
 bool Recorder::Stop() {
   bool stopped = true;
   for (RepositoryWorker* const worker :
-       {&uploader_.worker(), &housekeeper_.worker(), &surveyor_.worker()}) {
+       {&uploader_.worker(), &housekeeper_.worker(), &scanner_.worker()}) {
     worker->Stop();
     stopped &= worker->stopped();
   }
@@ -283,8 +297,9 @@ BackupStatus Recorder::Status() const {
   const SpoolUsage spool = spool_.usage();
   status.spool_bytes = spool.bytes;
   status.uploads_due = spool.has_due;
+  // Only a node that should record has an age. An idle one would make the cluster look behind.
   const bool has_shard =
-      machine_.leads() || engine_.role->ServesSlots() || !engine_.role->in_cluster();
+      machine_.records_as_primary() || engine_.role->ServesSlots() || !engine_.role->in_cluster();
   if (closed() || engine_.replication.is_replica || !has_shard) status.age_ms.reset();
   return status;
 }

@@ -14,11 +14,11 @@
 #include "node/backup/backup_source.h"
 #include "node/backup/housekeeper.h"
 #include "node/backup/local_snapshot.h"
+#include "node/backup/log_scanner.h"
 #include "node/backup/log_uploader.h"
 #include "node/backup/recording_machine.h"
 #include "node/backup/spool.h"
 #include "node/backup/spool_notes.h"
-#include "node/backup/surveyor.h"
 #include "node/replication/replication.h"
 #include "node/replication/stream_tap.h"
 #include "slots/base/log.h"
@@ -48,7 +48,8 @@ class Recorder final : private StreamTap {
   void BeforeReplies() {
     if (engine_.journal.data_offset() > machine_.mark_end() && !mark_scheduled_) ScheduleMark();
   }
-  // Puts a mark behind the writes so far. A slot's last cut must precede the removal of its keys.
+  // Puts a mark behind the writes so far. Call before a slot leaves, so that its last
+  // restorable moment has all its writes and precedes the removal of its keys.
   void MarkWrites();
   void DemandBase() { machine_.DemandBase(); }
   void DemandAudit() { machine_.DemandAudit(); }
@@ -81,7 +82,7 @@ class Recorder final : private StreamTap {
   void SpoolStream();
   void TakeBase();
   void PollSnapshot();
-  void KeepClusterRecord();
+  void StoreClusterRecord();
   void SetSource(const std::string& source);
   void ConfigureWorkers();
 
@@ -91,7 +92,7 @@ class Recorder final : private StreamTap {
   const uint64_t token_;  // See ShardState::recorder.
   RepositoryAccess access_;
   RecordingMachine machine_;
-  std::optional<uint64_t> spooled_;  // The end of the chain. Absent without one.
+  std::optional<uint64_t> spooled_;  // The offset up to which it has spooled, while it spools.
   bool mark_scheduled_ = false;
 
   backup::Base base_;  // Of the last snapshot.
@@ -102,7 +103,7 @@ class Recorder final : private StreamTap {
   Spool spool_;
   LogUploader uploader_;
   Housekeeper housekeeper_;
-  Surveyor surveyor_;
+  LogScanner scanner_;
   Lifetime lifetime_;
 };
 

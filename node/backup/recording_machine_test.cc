@@ -37,13 +37,14 @@ class RecordingMachineTest : public ::testing::Test {
     return Step(ms);
   }
   // This node's lineage has begun at 100.
-  void AuditFindsRival(int64_t lineage_start_ms, int64_t last_ms) {
-    tick_.audit = {.own = {mark_.run, 100}, .rival = {{kRival, lineage_start_ms, last_ms}}};
+  void AuditFindsCompetingRun(int64_t lineage_start_ms, int64_t last_ms) {
+    tick_.audit = {.own = {mark_.run, 100},
+                   .competing_run = {{kCompetingRun, lineage_start_ms, last_ms}}};
     Step(10'000);
   }
   BackupStatus Status() const { return machine_.Status(tick_.now, /*connected=*/true); }
 
-  static constexpr backup::RunId kRival{0, 7, 1};
+  static constexpr backup::RunId kCompetingRun{0, 7, 1};
   RecordingTick tick_{.now = {.wall_ms = 1'800'000'000'000},
                       .settings = {10'000, 86'400'000, 604'800'000, 1 << 30},
                       .state = backup::ShardState{.shard = backup::kStandaloneShard},
@@ -76,42 +77,42 @@ TEST_F(RecordingMachineTest, ABrokenLogGetsABaseAndAWarningThatOutlastsTheRepair
   EXPECT_EQ(Status().gaps, 1U);
 }
 
-TEST_F(RecordingMachineTest, Safety50AYoungerRivalIsOutrankedAtOnceButOnlyWithTheLease) {
+TEST_F(RecordingMachineTest, Safety50AYoungerLineageIsOutrankedAtOnceButOnlyWithTheLease) {
   tick_.surely_primary = false;
-  AuditFindsRival(200, tick_.now.wall_ms);
-  EXPECT_LT(mark_.run, kRival);
+  AuditFindsCompetingRun(200, tick_.now.wall_ms);
+  EXPECT_LT(mark_.run, kCompetingRun);
   tick_.surely_primary = true;
   EXPECT_FALSE(Step().takes_base);
-  EXPECT_GT(mark_.run.rank(), kRival.rank());
+  EXPECT_GT(mark_.run.rank(), kCompetingRun.rank());
 }
 
 TEST_F(RecordingMachineTest, Safety50APromotedReplicaIsOutrankedOnlyAfterItsEndAndAWrite) {
-  for (int i = 0; i < 10; ++i) AuditFindsRival(100, tick_.now.wall_ms);
-  EXPECT_LT(mark_.run, kRival);
+  for (int i = 0; i < 10; ++i) AuditFindsCompetingRun(100, tick_.now.wall_ms);
+  EXPECT_LT(mark_.run, kCompetingRun);
   EXPECT_NE(Status().error, "");
   const int64_t end_ms = tick_.now.wall_ms;
-  for (int i = 0; i <= AuditWatch::kSilentIntervals; ++i) AuditFindsRival(100, end_ms);
-  AuditFindsRival(200, end_ms);  // It has restarted.
-  EXPECT_LT(mark_.run, kRival);
+  for (int i = 0; i <= AuditTracker::kSilentIntervals; ++i) AuditFindsCompetingRun(100, end_ms);
+  AuditFindsCompetingRun(200, end_ms);  // It has restarted.
+  EXPECT_LT(mark_.run, kCompetingRun);
   tick_.now.data_offset = ++tick_.now.offset;
-  AuditFindsRival(200, end_ms);
-  EXPECT_GT(mark_.run, kRival);
+  AuditFindsCompetingRun(200, end_ms);
+  EXPECT_GT(mark_.run, kCompetingRun);
 }
 
-TEST_F(RecordingMachineTest, Safety50ACopyYieldsUntilAnOperatorDemandsABase) {
-  for (int i = 0; i < 2; ++i) AuditFindsRival(50, tick_.now.wall_ms);
+TEST_F(RecordingMachineTest, Safety50ACopyStopsUntilAnOperatorDemandsABase) {
+  for (int i = 0; i < 2; ++i) AuditFindsCompetingRun(50, tick_.now.wall_ms);
   EXPECT_EQ(Step(86'400'000).mark, "");
-  EXPECT_EQ(machine_.mode(), Mode::kYielded);
+  EXPECT_EQ(machine_.mode(), Mode::kStoppedAsCopy);
   machine_.DemandBase();
   EXPECT_TRUE(Step().takes_base);
 }
 
-TEST_F(RecordingMachineTest, ASuspendedLeadStillSetsUpAnEmptiedRepository) {
+TEST_F(RecordingMachineTest, ASuspendedCoordinatorStillSetsUpAnEmptiedRepository) {
   tick_.state = {.shard = backup::kStandaloneShard, .shards = {backup::kStandaloneShard}};
   tick_.spool.bytes = tick_.settings.spool_limit_bytes + 1;
   Step();
   EXPECT_EQ(machine_.mode(), Mode::kSuspended);
-  EXPECT_TRUE(machine_.sets_up());
+  EXPECT_TRUE(machine_.creates_repository());
 }
 
 TEST_F(RecordingMachineTest, ANewReplicaCausesAnUpload) {
@@ -127,11 +128,12 @@ TEST_F(RecordingMachineTest, TheLossOfTheLastSlotCausesAnUpload) {
   EXPECT_EQ(Step().segment_end, RecordingOutput::SegmentEnd::kUpload);
 }
 
-TEST_F(RecordingMachineTest, ARemovedShardIsAStrangerOnlyIfItRecordsOn) {
+TEST_F(RecordingMachineTest, ARemovedShardIsForeignOnlyIfItKeepsRecording) {
   tick_.state = {.shard = backup::kStandaloneShard, .shards = {backup::kStandaloneShard}};
   Step(600'000);
   for (const bool records_on : {false, true}) {
-    tick_.survey = {.own = {mark_.run}, .base = base_.name, .stranger = {"x", tick_.now.wall_ms}};
+    tick_.background_audit = {
+        .own = {mark_.run}, .base = base_.name, .foreign_shard = {"x", tick_.now.wall_ms}};
     Step(60'000);
     EXPECT_EQ(Status().failing(), records_on);
   }
@@ -151,17 +153,17 @@ TEST_F(RecordingMachineTest, ALongBaseThatFailsIsRepeatedAfterAPause) {
   EXPECT_TRUE(Step(1000).takes_base);
 }
 
-TEST_F(RecordingMachineTest, SurveysAreSpacedByTheirCost) {
+TEST_F(RecordingMachineTest, BackgroundAuditsAreSpacedByTheirCost) {
   AuditSucceeds();
-  int surveys = 0;
+  int background_audits = 0;
   for (int audits = 0; audits < 100; ++audits) {
     tick_.uploaded = {{mark_.run, 0, tick_.now.offset, mark_.ms, mark_.ms}};
-    const bool surveyed = AuditSucceeds(10'000).survey.has_value();
-    tick_.survey.reset();
-    if (surveyed) tick_.survey = {.own = {mark_.run}, .base = base_.name, .requests = 80};
-    surveys += surveyed ? 1 : 0;
+    const bool scanned = AuditSucceeds(10'000).background_audit.has_value();
+    tick_.background_audit.reset();
+    if (scanned) tick_.background_audit = {.own = {mark_.run}, .base = base_.name, .requests = 80};
+    background_audits += scanned ? 1 : 0;
   }
-  EXPECT_EQ(surveys * 80U, 100 * AuditWatch::kSurveyRequestsPerAudit);
+  EXPECT_EQ(background_audits * 80U, 100 * AuditTracker::kListingRequestsPerAudit);
 }
 
 TEST_F(RecordingMachineTest, AShorterRetentionIsLogged) {

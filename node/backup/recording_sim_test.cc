@@ -35,7 +35,8 @@ TEST(RecordingSim, RestartsMovesAndPruningRaiseNoAlarm) {
 
 TEST(RecordingSim, Safety50ANewShardOfACopyIsReportedAndSpoilsNoMoment) {
   for (const uint64_t seed : {1, 2, 4, 5}) {  // The others have a standalone server.
-    const Outcome outcome = Simulate(seed, {Fault::kStranger, Fault::kStranger, Fault::kMove});
+    const Outcome outcome =
+        Simulate(seed, {Fault::kForeignShard, Fault::kForeignShard, Fault::kMove});
     EXPECT_EQ(outcome.violation, "") << seed;
     EXPECT_TRUE(outcome.warned) << seed;
   }

@@ -1,4 +1,4 @@
-// The inputs and outputs of RecordingMachine. Plain values.
+// The inputs and outputs of RecordingMachine, whose header defines the terms. Plain values.
 #ifndef SLOTMESH_NODE_BACKUP_RECORDING_STEPS_H_
 #define SLOTMESH_NODE_BACKUP_RECORDING_STEPS_H_
 
@@ -17,8 +17,9 @@ namespace slotmesh::node {
 // The node of a shard that takes the periodic bases.
 enum class BaseTaker : uint8_t { kPrimary, kThisReplica, kAnotherReplica };
 
-// True for the one shard that looks after what all shards have in common.
-inline bool IsLead(const backup::ShardState& state) {
+// True for the first shard with slots. It does the work that all shards have in common: it creates
+// the repository, stores the users and settings, and prunes the shards that are gone.
+inline bool IsCoordinator(const backup::ShardState& state) {
   return !state.shards.empty() && state.shards.front() == state.shard;
 }
 
@@ -59,14 +60,13 @@ struct RecordingTick {
   std::vector<backup::Segment> uploaded;
   std::optional<backup::BaseName> stored_base;
   std::optional<backup::Audit> audit;
-  std::optional<backup::Audit> survey;
-  int64_t held_keep_ms = 0;  // See Expired.
+  std::optional<backup::Audit> background_audit;
+  int64_t held_keep_ms = 0;  // Of the last pruning. See Expired.
 
   bool base_runs = false;  // A base is being saved or uploaded.
 };
 
-// A driver performs these in the order of the fields. A *chain* is a part of the stream that the
-// node spools without a break.
+// A driver performs these in the order of the fields.
 struct RecordingOutput {
   enum class SegmentEnd : uint8_t { kNo, kKeep, kUpload };
 
@@ -74,15 +74,15 @@ struct RecordingOutput {
   std::vector<std::string> notices;
   bool clears_spool_error = false;
   // Makes all files of the spool due, because no other node may have them.
-  bool ends_chain = false;
-  bool begins_chain = false;
-  std::string mark;  // If not empty, append it to the stream and call OnMarkAppended().
+  bool stops_spooling = false;
+  bool starts_spooling = false;  // From the present end of the stream on.
+  std::string mark;              // If not empty, append it to the stream and call OnMarkAppended().
   // Ends the spool's open file. With kUpload, all files become due.
   SegmentEnd segment_end = SegmentEnd::kNo;
   std::optional<uint64_t> drops_spool_up_to;
   // Repeat each of these three until it succeeds, or another one replaces it.
   std::optional<backup::AuditRequest> audit;
-  std::optional<backup::AuditRequest> survey;  // For AuditFully().
+  std::optional<backup::AuditRequest> background_audit;  // For AuditFully().
   // Skip it while the backup of any shard is behind, because the last common moment may have
   // expired.
   std::optional<backup::Retention> pruning;

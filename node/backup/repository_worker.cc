@@ -5,6 +5,7 @@
 
 #include "admin/repository/names.h"
 #include "admin/store/crypto.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -20,9 +21,9 @@ std::optional<std::string> Variable(const char* name) {
 }
 
 // Two clusters in one repository would prune each other's objects.
-absl::Status ClaimRepository(backup::Repository& repository, const RepositoryAccess& access) {
+absl::Status CheckOrStoreSource(backup::Repository& repository, const RepositoryAccess& access) {
   const absl::StatusOr<std::string> source = repository.Get(backup::kSourceObject);
-  if (absl::IsNotFound(source.status()) && access.sets_up) {
+  if (absl::IsNotFound(source.status()) && access.creates_repository) {
     return repository.Put(backup::kSourceObject, access.source);
   }
   if (!source.ok() || *source == access.source) return source.status();
@@ -36,12 +37,15 @@ absl::Status ClaimRepository(backup::Repository& repository, const RepositoryAcc
 
 void RepositoryWorker::Configure(const RepositoryAccess& access) {
   const std::lock_guard lock(mutex_);
+  // Without its source, the node cannot tell whether the repository is that of its cluster.
   if (access.source.empty() || stopping_) return;
   running_ = running_ || thread_.StartOnce();
   if (access == access_) return;
+  // The old state says nothing about another repository, or other credentials.
   if (access.repository != access_.repository) state_ = {};
   access_ = access;
-  reconfigured_ = woken_ = true;
+  reconfigured_ = true;
+  woken_ = true;
   changed_.notify_one();
 }
 
@@ -83,11 +87,12 @@ absl::Status RepositoryWorker::Open(const RepositoryAccess& access) {
             return stopping_ || reconfigured_;
           },
       .getenv = &Variable};
-  // If the repository is emptied, the other nodes' objects still fit the repository that replaces
-  // it.
+  // The id follows from the source and is not random. If the repository is emptied and created
+  // again, the objects that other nodes store meanwhile still fit it.
   const std::string id = backup::Sha256({access.source}).substr(0, backup::kRepositoryIdBytes);
-  auto opened = backup::Repository::Open(access.repository, environment, access.sets_up ? id : "");
-  absl::Status status = opened.ok() ? ClaimRepository(*opened, access) : opened.status();
+  auto opened =
+      backup::Repository::Open(access.repository, environment, access.creates_repository ? id : "");
+  absl::Status status = opened.ok() ? CheckOrStoreSource(*opened, access) : opened.status();
   if (status.ok()) repository_.emplace(*std::move(opened));
   if (!absl::IsNotFound(status)) return status;
   return absl::NotFoundError(StrCat("no other node has set up ", access.repository.store.target,
@@ -101,7 +106,7 @@ absl::StatusOr<backup::Repository*> RepositoryWorker::Connect() {
   if (repository_.has_value()) return &*repository_;
   const RepositoryAccess access = access_;
   lock.unlock();
-  if (absl::Status opened = Open(access); !opened.ok()) return opened;
+  RETURN_IF_ERROR(Open(access));
   reopen_ns_ = clock_.MonotonicNanos() + absl::ToInt64Nanoseconds(kReopenPeriod);
   lock.lock();
   state_.connected = !reconfigured_;
@@ -115,10 +120,13 @@ void RepositoryWorker::Run() {
     woken_ = false;
     lock.unlock();
     const absl::StatusOr<bool> more = step_();
+    // The next step opens the repository again, which reads the credentials again.
     if (!more.ok()) repository_.reset();
     lock.lock();
+    // Configure() cancels the running step, whose error says nothing about the new access.
     if (more.ok() || !reconfigured_) state_.error = std::string(more.status().message());
     if (!more.ok()) {
+      // New work does not end this pause, or each segment would cause a retry.
       changed_.wait_for(lock, absl::ToChronoMicroseconds(retry_pause),
                         [this] { return stopping_ || reconfigured_; });
     } else if (!*more) {

@@ -25,8 +25,8 @@ namespace slotmesh::node {
 struct RepositoryAccess {
   backup::RepositoryOptions repository;
   std::string source;  // See ShardState. Empty while the node does not know it.
-  // Only one node sets up the repository. The others then notice a folder that they do not share.
-  bool sets_up = false;
+  // Only one node creates the repository. The others then notice a folder that they do not share.
+  bool creates_repository = false;
 
   friend bool operator==(const RepositoryAccess&, const RepositoryAccess&) = default;
 };

@@ -23,7 +23,7 @@ class SnapshotReaders {
  public:
   static constexpr size_t kReadersMax = 4;  // Each may hold a copy of the data on the disk.
 
-  struct Wish {
+  struct Options {
     std::optional<slots::SlotSet> slots;
     // If not empty, the snapshot waits until this node has that history up to `offset`.
     std::string history;
@@ -38,7 +38,7 @@ class SnapshotReaders {
   backup::NodePosition Position(const BackupSource& source) const;
 
   // Replaces the client's earlier snapshot. `source` outlives the snapshot.
-  absl::Status Start(const Client& client, const Wish& wish, const BackupSource& source);
+  absl::Status Start(const Client& client, const Options& options, const BackupSource& source);
   absl::StatusOr<backup::SnapshotProgress> Progress(const Client& client);
   // Returns nothing until all `bytes` are written, or the snapshot is done.
   absl::StatusOr<std::string> Read(const Client& client, uint64_t offset, size_t bytes);

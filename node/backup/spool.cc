@@ -8,6 +8,7 @@
 
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -21,7 +22,7 @@ uint64_t BytesOf(const std::vector<Backlog::Piece>& pieces) {
 
 }  // namespace
 
-// A file is named "NUMBER-OFFSET".
+// A file is named "NUMBER-OFFSET". The number gives the order, because offsets may start again.
 std::map<uint64_t, Spool::File> Spool::FilesIn(const std::string& folder) {
   std::map<uint64_t, Spool::File> files;
   std::error_code error;
@@ -60,15 +61,18 @@ Spool::Spool(std::string folder, const BufferAccount& buffers, std::function<voi
 
 void Spool::Finish() {
   writer_.WaitUntilIdle();
-  if (open_ != nullptr) std::exchange(open_, nullptr)->Sync().IgnoreError();
+  if (open_ != nullptr) open_->Sync().IgnoreError();
+  open_.reset();
 }
 
 void Spool::Append(uint64_t offset, std::vector<Backlog::Piece> pieces) {
   queued_.Add(BytesOf(pieces));
   writer_.Post([this, offset, pieces = std::move(pieces)]() mutable {
+    // After an error the pieces are discarded, because the spool must have no hole.
     const absl::Status written = usage().error.empty() ? Write(offset, pieces) : absl::OkStatus();
     if (!written.ok()) CloseFile();
-    const uint64_t freed = BytesOf(std::exchange(pieces, {}));
+    const uint64_t freed = BytesOf(pieces);
+    pieces.clear();
     const std::lock_guard lock(mutex_);
     queued_.Release(freed);
     if (!written.ok()) error_ = std::string(written.message());
@@ -80,6 +84,7 @@ void Spool::EndSegment(bool due) {
   if (!due) return;
   {
     const std::lock_guard lock(mutex_);
+    // usage() must report due files at once, or a shutdown would not wait for their upload.
     ++queued_due_ends_;
   }
   writer_.Post([this] {
@@ -125,9 +130,7 @@ void Spool::RemoveOldest() {
 absl::Status Spool::Write(uint64_t offset, const std::vector<Backlog::Piece>& pieces) {
   if (open_ == nullptr) {
     const std::string name = StrCat(next_number_++, "-", offset);
-    auto created = LocalFile::Create(folder_, name);
-    if (!created.ok()) return created.status();
-    open_ = *std::move(created);
+    ASSIGN_OR_RETURN(open_, LocalFile::Create(folder_, name));
     opened_ = {.path = StrCat(folder_, "/", name), .begin = offset};
   }
   absl::Status status;
@@ -135,12 +138,15 @@ absl::Status Spool::Write(uint64_t offset, const std::vector<Backlog::Piece>& pi
     if (status.ok()) status = open_->Append(piece.bytes);
   }
   const std::lock_guard lock(mutex_);
-  disk_bytes_ += open_->size() - std::exchange(opened_.bytes, open_->size());
+  // The bytes before an error are on the disk too.
+  disk_bytes_ += open_->size() - opened_.bytes;
+  opened_.bytes = open_->size();
   return status;
 }
 
 void Spool::CloseFile() {
-  if (std::exchange(open_, nullptr) == nullptr) return;
+  if (open_ == nullptr) return;
+  open_.reset();
   const std::lock_guard lock(mutex_);
   files_.push_back(opened_);
 }
@@ -156,6 +162,7 @@ void Spool::DropFiles(uint64_t offset) {
       return true;
     });
   }
+  // The engine thread takes the lock in usage(), and must not wait for the disk.
   for (const std::string& path : paths) unlink(path.c_str());
 }
 

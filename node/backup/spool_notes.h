@@ -13,9 +13,9 @@ namespace slotmesh::node {
 class SpoolNotes {
  public:
   enum class Note {
-    kTarget,
-    kSource,
-    kIntact,    // The node spools its stream.
+    kTarget,    // The backup-target for which the spool is meant.
+    kSource,    // See ShardState.
+    kIntact,    // The node spools its stream. See RecordingMachine::PreviousProcess.
     kUploaded,  // The name of the last segment that has left the spool.
   };
 

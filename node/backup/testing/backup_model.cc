@@ -123,7 +123,7 @@ std::string BackupModel::CheckPruning(const std::vector<std::string>& expired) {
   const std::vector<backup::ShardLog> after = ReadLogs();
   for (const backup::ShardLog& log : before) {
     const auto kept = std::ranges::find(after, log.shard(), &backup::ShardLog::shard);
-    if (log.shard().starts_with(kStrangerPrefix)) continue;
+    if (log.shard().starts_with(kForeignPrefix)) continue;
     if (kept == after.end()) return "pruning has deleted a shard";
     for (int64_t ms = site_.now_ms - kSettings.keep_ms; ms <= site_.now_ms; ms += kTickMillis) {
       if (log.Find(ms).has_value() && !kept->Find(ms).has_value())

@@ -18,7 +18,7 @@
 namespace slotmesh::node::backup_sim {
 
 // Begins the id of a shard that only a copy of the cluster has. Such ids sort last.
-inline constexpr char kStrangerPrefix[] = "ffff";
+inline constexpr char kForeignPrefix[] = "ffff";
 
 class BackupModel {
  public:

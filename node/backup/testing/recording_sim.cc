@@ -74,7 +74,7 @@ class World {
   void Move(SimShard& source);
   void StartCopy(SimShard& shard);
   void StartTwin(SimShard& shard);
-  void StartStranger(const SimShard& source);
+  void StartForeignShard(const SimShard& source);
   void EndLater(SimNode& copy);
   void StartOnOldDisks();
   void StepClock(SimShard& shard);
@@ -88,8 +88,8 @@ class World {
   Site site_;
   BackupModel model_{site_};
   std::vector<SimShard> shards_;
-  SimNode stranger_;
-  backup::ShardState stranger_state_;
+  SimNode foreign_;
+  backup::ShardState foreign_state_;
   admin::ClusterView view_;
   std::multimap<int64_t, std::function<void()>> events_;
   Objects old_objects_;
@@ -138,7 +138,7 @@ World::World(uint64_t seed, const OldLogic& old)
 // Until its first mark, the new primary's history stands still at the last mark that it knows.
 SimNode World::Promote(SimNode node) {
   const SimRecorder::Disk& disk = node->disk();
-  for (size_t slot = 0; slot < kSlots && disk.past.intact; ++slot)
+  for (size_t slot = 0; slot < kSlots && disk.previous.intact; ++slot)
     model_.NoteValue(slot, disk.marked_data[slot],
                      {disk.marked_ms, site_.now_ms + node->clock_ahead_ms()});
   return node;
@@ -210,17 +210,17 @@ void World::StartTwin(SimShard& shard) {
 }
 
 // The copy's other primaries have yielded. Its new shard takes the place of `source`.
-void World::StartStranger(const SimShard& source) {
-  if (stranger_ != nullptr || !source.state.clustered) return;
-  backup::ShardState& state = stranger_state_ = source.state;
-  state.shard = StrCat(kStrangerPrefix, site_.now_ms);
+void World::StartForeignShard(const SimShard& source) {
+  if (foreign_ != nullptr || !source.state.clustered) return;
+  backup::ShardState& state = foreign_state_ = source.state;
+  state.shard = StrCat(kForeignPrefix, site_.now_ms);
   state.shard.resize(source.state.shard.size(), '0');
   std::erase(state.shards, source.state.shard);
   state.shards.push_back(state.shard);
   state.sequence += Millis(1, 3);
   Narrate("a copy gets the shard " + state.shard);
-  stranger_ = Start({}, 0);
-  EndLater(stranger_);
+  foreign_ = Start({}, 0);
+  EndLater(foreign_);
 }
 
 void World::EndLater(SimNode& copy) {
@@ -289,8 +289,8 @@ void World::Inject(Fault fault, SimShard& shard) {
       return StartCopy(shard);
     case Fault::kTwin:
       return StartTwin(shard);
-    case Fault::kStranger:
-      return StartStranger(shard);
+    case Fault::kForeignShard:
+      return StartForeignShard(shard);
     case Fault::kOldDisks:
       return StartOnOldDisks();
     case Fault::kClockStep:
@@ -372,11 +372,11 @@ void World::Tick() {
     TickPrimary(*shard.copy, shard.copy_state, /*live=*/false, /*may_prune=*/true);
     if (shard.copy->Status().phase == "starting") trusted_from_ms_ = site_.now_ms + kNoticeMillis;
   }
-  if (stranger_ != nullptr) {
+  if (foreign_ != nullptr) {
     // The model does not learn these values, so no moment may have them.
     for (size_t slot = 0; slot < kSlots && site_.Chance(25); ++slot)
-      stranger_->Write("SET", slot, site_.random());
-    stranger_->Tick(stranger_state_, BaseTaker::kPrimary, /*may_prune=*/false);
+      foreign_->Write("SET", slot, site_.random());
+    foreign_->Tick(foreign_state_, BaseTaker::kPrimary, /*may_prune=*/false);
   }
   site_.now_ms += kTickMillis;
 }
@@ -397,7 +397,7 @@ Outcome World::Run(const std::vector<Fault>& faults) && {
     for (SimShard& shard : shards_) {
       // The operator follows the advice of a primary that has yielded to a copy.
       if (shard.primary != nullptr && shard.copy == nullptr &&
-          shard.primary->machine().mode() == RecordingMachine::Mode::kYielded)
+          shard.primary->machine().mode() == RecordingMachine::Mode::kStoppedAsCopy)
         shard.primary->machine().DemandBase();
     }
     Tick();

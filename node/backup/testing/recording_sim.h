@@ -23,10 +23,10 @@ enum class Fault : uint8_t {
   kRestart,
   kNewReplica,
   kMove,
-  kCopy,      // A copy of a primary's disk, or its promoted replica, records for a while.
-  kTwin,      // A primary restarts, and a copy of its disk starts in the same millisecond.
-  kStranger,  // A copy of the cluster gets a new shard, which records for a while.
-  kOldDisks,  // All nodes start on earlier snapshots of their disks.
+  kCopy,          // A copy of a primary's disk, or its promoted replica, records for a while.
+  kTwin,          // A primary restarts, and a copy of its disk starts in the same millisecond.
+  kForeignShard,  // A copy of the cluster gets a new shard, which records for a while.
+  kOldDisks,      // All nodes start on earlier snapshots of their disks.
   kClockStep,
   kUnrecorded,  // A primary has no backup-target for a while.
   kStoreFails,

@@ -41,7 +41,7 @@ SimRecorder::SimRecorder(Site& site, Disk disk, int64_t clock_ahead_ms)
       disk_(std::move(disk)),
       clock_ahead_ms_(clock_ahead_ms),
       marks_ahead_ms_(clock_ahead_ms),
-      machine_(Now(), disk_.past) {
+      machine_(Now(), disk_.previous) {
   EndSegment(/*due=*/true);
 }
 
@@ -60,26 +60,26 @@ void SimRecorder::set_clock_ahead(int64_t ms) {
 void SimRecorder::SetRecording(bool records) {
   if (records == this->records()) return;
   if (records) {
-    machine_ = RecordingMachine(Now(), disk_.past);
+    machine_ = RecordingMachine(Now(), disk_.previous);
     return;
   }
   Perform(machine_.Close(Now(), /*with_last_mark=*/true));
-  has_chain_ = disk_.past.intact = snapshot_waits_ = false;
+  spools_ = disk_.previous.intact = snapshot_waits_ = false;
 }
 
 // --- The engine. ---
 
 void SimRecorder::Append(const std::string& command) {
   ApplyCommands(command, &disk_.data);
-  if (has_chain_ && (disk_.spool.empty() || disk_.spool.back().ended))
+  if (spools_ && (disk_.spool.empty() || disk_.spool.back().ended))
     disk_.spool.push_back({stream_.offset});
-  if (has_chain_) disk_.spool.back().bytes += command;
+  if (spools_) disk_.spool.back().bytes += command;
   stream_.offset += command.size();
   unreplicated_.push_back(command);
 }
 
 void SimRecorder::NoteMark(const backup::Mark& mark) {
-  disk_.past.last = {.run = mark.run, .end = stream_.offset, .last_ms = mark.ms};
+  disk_.previous.last = {.run = mark.run, .end = stream_.offset, .last_ms = mark.ms};
   disk_.marked_data = disk_.data;
   disk_.marked_ms = mark.ms;
 }
@@ -104,7 +104,7 @@ void SimRecorder::Replicate(SimRecorder& replica, size_t commands_max) {
     const std::optional<backup::Mark> mark = MarkOf(unreplicated_.front());
     if (!mark.has_value()) continue;
     replica.Perform(replica.machine_.OnPrimaryMark(replica.Now(), *mark));
-    if (replica.has_chain_) replica.NoteMark(*mark);
+    if (replica.spools_) replica.NoteMark(*mark);
   }
 }
 
@@ -132,8 +132,9 @@ void SimRecorder::Tick(const std::optional<backup::ShardState>& state, BaseTaker
 
 void SimRecorder::Perform(const RecordingOutput& out) {
   using SegmentEnd = RecordingOutput::SegmentEnd;
-  if (out.ends_chain) EndSegment(/*due=*/true);
-  if (out.ends_chain || out.begins_chain) has_chain_ = disk_.past.intact = out.begins_chain;
+  if (out.stops_spooling) EndSegment(/*due=*/true);
+  if (out.stops_spooling || out.starts_spooling)
+    spools_ = disk_.previous.intact = out.starts_spooling;
   if (const std::optional<backup::Mark> mark = backup::Mark::Parse(out.mark)) {
     Append(CommandText({"PING", out.mark}));
     machine_.OnMarkAppended(stream_.offset);
@@ -144,7 +145,8 @@ void SimRecorder::Perform(const RecordingOutput& out) {
     return file.ended && !file.due && file.begin + file.bytes.size() <= out.drops_spool_up_to;
   });
   if (out.audit.has_value()) audit_ = out.audit;
-  if (out.survey.has_value() && !site_.old.trusts_uploads) survey_ = out.survey;
+  if (out.background_audit.has_value() && !site_.old.trusts_uploads)
+    background_audit_ = out.background_audit;
   if (out.pruning.has_value()) pruning_ = out.pruning;
   if (out.takes_base) base_.reset();
   snapshot_waits_ |= out.takes_base;
@@ -172,8 +174,8 @@ void SimRecorder::BeginSnapshot() {
 
 absl::Status SimRecorder::Work() {
   if (!repository_.has_value()) {
-    auto opened =
-        site_.store.Open(machine_.sets_up() ? std::string(backup::kRepositoryIdBytes, 'n') : "");
+    auto opened = site_.store.Open(
+        machine_.creates_repository() ? std::string(backup::kRepositoryIdBytes, 'n') : "");
     if (!opened.ok()) return opened.status();
     repository_.emplace(*std::move(opened));
   }
@@ -186,11 +188,12 @@ absl::Status SimRecorder::Work() {
     audit_.reset();
   }
   status.Update(UploadBase(repository));
-  if (survey_.has_value() && site_.Chance(80)) {
-    const absl::StatusOr<backup::Audit> survey = backup::AuditFully(repository, *survey_);
-    if (!survey.ok()) return survey.status();
-    results_.survey = *survey;
-    survey_.reset();
+  if (background_audit_.has_value() && site_.Chance(80)) {
+    const absl::StatusOr<backup::Audit> background_audit =
+        backup::AuditFully(repository, *background_audit_);
+    if (!background_audit.ok()) return background_audit.status();
+    results_.background_audit = *background_audit;
+    background_audit_.reset();
   }
   if (!pruning_.has_value() || site_.Chance(90)) return status;
   const auto expired = backup::FindExpired(repository, *pruning_);

@@ -64,7 +64,7 @@ class SimRecorder {
   struct Disk {
     Data data = {};
     std::deque<SpoolFile> spool;
-    RecordingMachine::Past past;
+    RecordingMachine::PreviousProcess previous;
     // For the model: the data at the last mark, and that mark's time.
     Data marked_data = {};
     int64_t marked_ms = 0;
@@ -109,7 +109,7 @@ class SimRecorder {
   int64_t marks_ahead_ms_;  // Differs from the clock only in the old logic.
   StreamPoint stream_;      // Without the clocks.
   std::deque<std::string> unreplicated_;
-  bool has_chain_ = false;
+  bool spools_ = false;
   RecordingMachine machine_;
 
   std::optional<backup::Repository> repository_;
@@ -118,7 +118,7 @@ class SimRecorder {
   std::optional<backup::Base> base_;
   std::string base_bytes_;
   std::optional<backup::AuditRequest> audit_;
-  std::optional<backup::AuditRequest> survey_;
+  std::optional<backup::AuditRequest> background_audit_;
   std::optional<backup::Retention> pruning_;
   RecordingTick results_;  // For the next tick.
 };

@@ -1,7 +1,8 @@
-// Runs the surveys and prunes, on a thread of its own. Both list a shard's whole log, which must
-// not hold up the audits. Thread-safe.
-#ifndef SLOTMESH_NODE_BACKUP_SURVEYOR_H_
-#define SLOTMESH_NODE_BACKUP_SURVEYOR_H_
+// Runs the background audits and the prunings, on a thread of its own. Both list a shard's whole
+// log, which may take minutes. On the thread of the other audits, that would make the backup look
+// behind. Thread-safe.
+#ifndef SLOTMESH_NODE_BACKUP_LOG_SCANNER_H_
+#define SLOTMESH_NODE_BACKUP_LOG_SCANNER_H_
 
 #include <cstdint>
 #include <deque>
@@ -19,20 +20,20 @@
 
 namespace slotmesh::node {
 
-class Surveyor {
+class LogScanner {
  public:
   struct Results {
-    std::optional<backup::Audit> survey;
+    std::optional<backup::Audit> background_audit;
     int64_t held_keep_ms = 0;
   };
 
-  Surveyor(Clock& clock, BufferAccount buffers)
+  LogScanner(Clock& clock, BufferAccount buffers)
       : buffers_(std::move(buffers)), worker_(clock, [this] { return Step(); }) {}
 
   RepositoryWorker& worker() { return worker_; }
 
   // Each of these replaces an earlier request of its kind that is not done.
-  void Survey(const backup::AuditRequest& request);
+  void Audit(const backup::AuditRequest& request);
   void Prune(const backup::Retention& retention);
   Results TakeResults();
 
@@ -41,11 +42,11 @@ class Surveyor {
 
   const BufferAccount buffers_;
   // Only the worker's thread uses these members.
-  std::deque<std::string> expired_;
-  uint64_t listing_bytes_ = 0;
+  std::deque<std::string> expired_;  // The objects that are still to be deleted.
+  uint64_t listing_bytes_ = 0;       // Of the last listing, as an estimate for the next.
 
   std::mutex mutex_;  // Guards the members below.
-  std::shared_ptr<const backup::AuditRequest> survey_;
+  std::shared_ptr<const backup::AuditRequest> background_audit_;
   std::optional<backup::Retention> pruning_;
   Results results_;
   RepositoryWorker worker_;  // Last, because its thread uses the other members.
@@ -53,4 +54,4 @@ class Surveyor {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_BACKUP_SURVEYOR_H_
+#endif  // SLOTMESH_NODE_BACKUP_LOG_SCANNER_H_
