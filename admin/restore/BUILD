@@ -1,5 +1,5 @@
 # Copies the keys of RDB files into a running cluster.
-load("//bazel:folder.bzl", "cc_folder")
+load("//bazel:folder.bzl", "cc_folder", "cc_testing", "cc_tests")
 
 cc_folder(
     name = "restore",
@@ -25,4 +25,18 @@ cc_folder(
         "//slots",
         "@absl",
     ],
+)
+
+cc_testing(
+    name = "testing",
+    deps = [
+        ":restore",
+        "//admin/operations",
+        "//admin/view:testing",
+    ],
+)
+
+cc_tests(
+    name = "unit_tests",
+    deps = [":testing"],
 )

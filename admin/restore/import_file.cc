@@ -3,7 +3,7 @@
 #include <set>
 
 #include "absl/time/time.h"
-#include "admin/import/destination_room.h"
+#include "admin/import/destination_capacity.h"
 #include "admin/import/evictions.h"
 #include "admin/import/library_copy.h"
 #include "admin/import/side_checks.h"
@@ -24,59 +24,58 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
     return WithAdvice(absl::InvalidArgumentError(file.status().message()),
                       "Name an RDB file, or a running server as HOST:PORT.");
   }
-  if (!file.ok()) return file.status();
+  RETURN_IF_ERROR(file.status());
+  // Both passes use one time, so that they agree on the keys that have expired.
   const int64_t now_ms = absl::ToUnixMillis(cluster.now());
-  ClusterWriter writer(cluster);
+  WriterSink sink(cluster);
   ImportedFile counts;
   std::set<int> databases;
-  DestinationRoom room(cluster);
-  KeyBatches lookups(writer, WriteAction::kLookUp, 0, go_on);
+  DestinationCapacity capacity(cluster);
+  KeyBatches lookups(sink, WriteAction::kLookUp, 0, go_on);
   const bool forecasts = options.dry_run || !options.accepted.Has(Loss::kEvictions);
   const absl::StatusOr<RdbNotes> notes = file->Read([&](int database, const node::Entry& entry) {
     const bool expired = entry.IsExpired(now_ms);
     ++(expired ? counts.expired : counts.copied);
     if (expired) return absl::OkStatus();
     databases.insert(database);
-    RETURN_IF_ERROR(CheckValueSize(writer, database, entry));
+    RETURN_IF_ERROR(sink.CheckValueSize(database, entry));
     const slots::Slot slot = slots::HashSlot(entry.key());
-    Arrival* const arrival = forecasts ? room.ArrivalAt(database, slot) : nullptr;
+    Arrival* const arrival = forecasts ? capacity.ArrivalAt(database, slot) : nullptr;
     if (arrival == nullptr) return absl::OkStatus();
     arrival->Add(PoolOfEntry(entry));
+    // A key that replaces another one needs less new memory.
     return options.replace ? lookups.LookUp(database, entry, slot, arrival) : absl::OkStatus();
   });
-  if (!notes.ok()) return notes.status();
+  RETURN_IF_ERROR(notes.status());
 
-  RETURN_IF_ERROR(writer.CheckRoom(databases, options.replace));
-  if (options.replace && room.MayEvict(databases)) RETURN_IF_ERROR(lookups.Flush());
-  counts.eviction_forecast = room.Forecast();
+  RETURN_IF_ERROR(sink.writer().CheckRoom(databases, options.replace));
+  if (options.replace && capacity.MayEvict(databases)) RETURN_IF_ERROR(lookups.Flush());
+  counts.eviction_forecast = capacity.Forecast();
   if (!options.accepted.Has(Loss::kEvictions))
     RETURN_IF_ERROR(RefuseEvictions(counts.eviction_forecast));
   LibraryCopy libraries(cluster, options.replace);
-  absl::Status done =
-      options.dry_run ? libraries.Check(notes->libraries) : libraries.Sync(notes->libraries);
-  if (!done.ok()) return done;
+  RETURN_IF_ERROR(options.dry_run ? libraries.Check(notes->libraries)
+                                  : libraries.Sync(notes->libraries));
   if (!options.without_indexes) {
     counts.indexes.warnings = notes->index_warnings;
     for (const node::StoredIndex& index : notes->indexes)
       CopyIndex(index, cluster, {options.replace, options.dry_run}, &counts.indexes);
   }
   if (options.dry_run) return counts;
-  absl::StatusOr<CopySide> destination = CopySide::Open(cluster.member, cluster.open);
-  if (!destination.ok()) return destination.status();
+  ASSIGN_OR_RETURN(CopySide destination, CopySide::Open(cluster.member, cluster.open));
   EvictionWatch evictions;
-  evictions.Poll(*destination, databases);
-  KeyBatches batches(writer, WriteAction::kReplace, counts.copied, go_on);
+  evictions.Poll(destination, databases);
+  KeyBatches batches(sink, WriteAction::kReplace, counts.copied, go_on);
   const auto copy = [&](int database, const node::Entry& entry) {
     return entry.IsExpired(now_ms) ? absl::OkStatus() : batches.Add(database, entry);
   };
-  done = file->Read(copy).status();
-  if (done.ok()) done = batches.Flush();
-  if (!done.ok()) return done;
-  counts.evicted = evictions.Poll(*destination, databases);
+  RETURN_IF_ERROR(file->Read(copy).status());
+  RETURN_IF_ERROR(batches.Flush());
+  counts.evicted = evictions.Poll(destination, databases);
   if (!options.accepted.Has(Loss::kEvictions))
-    RETURN_IF_ERROR(room.CheckOutcome(counts.copied, counts.evicted));
-  destination->Refresh(/*probes=*/false).IgnoreError();
-  counts.replica_warnings = AwaitReplicas(*destination, databases, {cluster.now, cluster.sleep});
+    RETURN_IF_ERROR(capacity.CheckOutcome(counts.copied, counts.evicted));
+  destination.Refresh(/*probes=*/false).IgnoreError();
+  counts.replica_warnings = AwaitReplicas(destination, databases, {cluster.now, cluster.sleep});
   return counts;
 }
 

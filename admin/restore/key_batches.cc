@@ -17,6 +17,7 @@ namespace {
 constexpr char kResumeAdvice[] =
     "To copy the rest, run the command again with --replace. With restore, add --without-config to "
     "keep the destination's own users and settings.";
+// A state with more memory frees it, or each state would in time hold that of a large value.
 constexpr size_t kReusedStateBytesMax = 2048;
 
 // Sets all but the value and the slot.
@@ -39,17 +40,18 @@ EncodedValue ValueWithMetadata(const node::Entry& entry) {
 
 }  // namespace
 
-absl::Status CheckValueSize(ClusterWriter& writer, int database, const node::Entry& entry) {
-  // A payload has less than twice the bytes of its value in memory.
+absl::Status WriterSink::CheckValueSize(int database, const node::Entry& entry) {
+  // A payload has less than twice the bytes of its value in memory. That bound spares nearly all
+  // values their serialisation, and small ones even the request for the owner's limit.
   const uint64_t bound = 2 * (entry.is_string() ? entry.string_length() : entry.MemoryUsage(0));
   if (bound <= RequestLimit::kBytesMin) return absl::OkStatus();
   KeyState state;
   DescribeKey(database, entry, &state);
-  const absl::StatusOr<RequestLimit> limit = writer.LimitFor(state);
-  if (!limit.ok() || bound <= limit->bytes) return limit.status();
-  if (LargeValue::In(entry) != nullptr) return writer.CheckLarge(state, ValueWithMetadata(entry));
+  ASSIGN_OR_RETURN(const RequestLimit limit, writer_.LimitFor(state));
+  if (bound <= limit.bytes) return absl::OkStatus();
+  if (LargeValue::In(entry) != nullptr) return writer_.CheckLarge(state, ValueWithMetadata(entry));
   const std::string payload = node::DumpEntry(entry, /*compress=*/true, database);
-  return writer.CheckLarge(state, EncodedValue::OfPayload(payload));
+  return writer_.CheckLarge(state, EncodedValue::OfPayload(payload));
 }
 
 KeyPool PoolOfEntry(const node::Entry& entry) {
@@ -61,13 +63,12 @@ absl::Status KeyBatches::Add(int database, const node::Entry& entry,
   const bool writes = action_ != WriteAction::kLookUp;
   if (writes && LargeValue::In(entry) != nullptr) return AddLarge(database, entry);
   const bool full = gathered_ >= kKeysMax || bytes_ >= kBytesMax;
-  if (full || (gathered_ > 0 && states_.front().database != database)) {
-    if (absl::Status sent = Send(); !sent.ok()) return sent;
-  }
+  if (full || (gathered_ > 0 && states_.front().database != database)) RETURN_IF_ERROR(Send());
   if (gathered_ == states_.size()) states_.emplace_back();
   KeyState& state = states_[gathered_++];
   DescribeKey(database, entry, &state);
   state.slot = hash_slot;
+  // SET is faster than RESTORE, but cannot carry metadata or be split into several requests.
   state.is_text = sends_text_ && entry.is_string() && !entry.has_metadata() &&
                   entry.string_length() <= RequestLimit::kBytesMin;
   if (node::IntText scratch; state.is_text) {
@@ -87,21 +88,22 @@ absl::Status KeyBatches::LookUp(int database, const node::Entry& entry,
 }
 
 absl::Status KeyBatches::AddLarge(int database, const node::Entry& entry) {
-  if (absl::Status done = Await(); !done.ok()) return done;
+  RETURN_IF_ERROR(Await());  // The sink takes no other call while a batch is under way.
   KeyState state;
   DescribeKey(database, entry, &state);
-  return Account(writer_->WriteLarge(state, ValueWithMetadata(entry), Options()), 1);
+  return Account(sink_->WriteLarge(state, ValueWithMetadata(entry), Options()), 1);
 }
 
-absl::Status KeyBatches::SwitchTo(ClusterWriter& writer) {
-  absl::Status flushed = writer_ == &writer || gathered_ + sent_ == 0 ? absl::OkStatus() : Flush();
-  writer_ = &writer;
-  return flushed;
+absl::Status KeyBatches::SwitchTo(KeySink& sink) {
+  const bool has_keys = gathered_ + sent_ > 0;
+  if (sink_ != &sink && has_keys) RETURN_IF_ERROR(Flush());
+  sink_ = &sink;
+  return absl::OkStatus();
 }
 
 absl::Status KeyBatches::Flush() {
-  const absl::Status sent = Send();
-  return sent.ok() ? Await() : sent;
+  RETURN_IF_ERROR(Send());
+  return Await();
 }
 
 WriteOptions KeyBatches::Options() {
@@ -109,12 +111,13 @@ WriteOptions KeyBatches::Options() {
 }
 
 absl::Status KeyBatches::Send() {
-  if (absl::Status done = Await(); !done.ok()) return done;
-  if (gathered_ == 0) return Account(absl::OkStatus(), 0);
+  RETURN_IF_ERROR(Await());
+  if (gathered_ == 0) return Account(absl::OkStatus(), 0);  // It notices an interruption.
   states_.swap(sent_states_);
-  const absl::Span<KeyState> batch(sent_states_.data(), std::exchange(gathered_, 0));
+  const absl::Span<KeyState> batch(sent_states_.data(), gathered_);
+  gathered_ = 0;
   bytes_ = 0;
-  if (absl::Status started = writer_->Start(batch, Options()); !started.ok())
+  if (absl::Status started = sink_->Start(batch, Options()); !started.ok())
     return Account(started, 0);
   sent_ = batch.size();
   for (KeyState& state : states_) {
@@ -122,38 +125,47 @@ absl::Status KeyBatches::Send() {
     std::string().swap(state.key);
     std::string().swap(state.payload);
   }
-  // During look-ups the caller uses the writer too.
+  // During look-ups the caller uses the sink too.
   return action_ == WriteAction::kLookUp ? Await() : absl::OkStatus();
 }
 
 absl::Status KeyBatches::Await() {
-  return sent_ == 0 ? absl::OkStatus() : Account(writer_->Finish(), std::exchange(sent_, 0));
+  if (sent_ == 0) return absl::OkStatus();
+  const size_t keys = std::exchange(sent_, 0);
+  return Account(sink_->Finish(), keys);
 }
 
 absl::Status KeyBatches::Account(const absl::Status& written, size_t keys) {
-  if (written.ok()) {
-    progress_.copied += keys;
-    if (existing_ == 0 && !found_.empty()) first_existing_ = found_.front();
-    for (const std::string& key : found_) {
-      if (const auto one = measured_.find(key); one != measured_.end())
-        one->second.first->replaced_bytes += one->second.second;
-    }
-    measured_.clear();
-    existing_ += std::exchange(found_, {}).size();
-    if (go_on_(progress_)) return absl::OkStatus();
-  } else if (!absl::IsCancelled(written)) {
-    if (action_ == WriteAction::kLookUp) return written;
-    const std::string copied = progress_.copied == 0
-                                   ? "Some keys may be copied"
-                                   : absl::StrCat("At least ", progress_.copied, " of ",
-                                                  progress_.keys, " keys are copied");
-    const std::string message =
-        absl::StrCat(absl::StripSuffix(written.message(), "."), ". ", copied);
-    return WithAdvice(CausedBy(written, {written.code(), message}), kResumeAdvice);
+  if (absl::IsCancelled(written)) return Interruption();
+  if (!written.ok()) return WithProgress(written);
+  progress_.copied += keys;
+  if (existing_ == 0 && !found_.empty()) first_existing_ = found_.front();
+  existing_ += found_.size();
+  // A look-up does not learn the size of an existing value, so the new one stands in for it.
+  for (const std::string& key : found_) {
+    if (const auto one = measured_.find(key); one != measured_.end())
+      one->second.arrival->replaced_bytes += one->second.bytes;
   }
-  if (action_ == WriteAction::kLookUp) {
+  measured_.clear();
+  found_.clear();
+  return go_on_(progress_) ? absl::OkStatus() : Interruption();
+}
+
+absl::Status KeyBatches::WithProgress(const absl::Status& error) const {
+  if (action_ == WriteAction::kLookUp) return error;
+  // The failed batch is not counted, although some of its keys may have been written.
+  const std::string copied =
+      progress_.copied == 0
+          ? "Some keys may be copied"
+          : absl::StrCat("At least ", progress_.copied, " of ", progress_.keys, " keys are copied");
+  const std::string message = absl::StrCat(absl::StripSuffix(error.message(), "."), ". ", copied);
+  return WithAdvice(CausedBy(error, {error.code(), message}), kResumeAdvice);
+}
+
+absl::Status KeyBatches::Interruption() const {
+  if (action_ == WriteAction::kLookUp)
     return absl::CancelledError("interrupted before anything was changed");
-  }
+  // After the last key, the few remaining steps are cheaper than a second run.
   if (progress_.copied == progress_.keys) return absl::OkStatus();
   return WithAdvice(absl::CancelledError(absl::StrCat("interrupted after ", progress_.copied,
                                                       " of ", progress_.keys, " keys")),

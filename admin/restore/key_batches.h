@@ -1,4 +1,4 @@
-// KeyBatches gathers the keys of one database at a time, and hands each batch to a ClusterWriter.
+// KeyBatches gathers the keys of one database at a time, and hands each batch to a KeySink.
 //
 // Thread-compatible. The destination writes one batch while the caller gathers the next.
 #ifndef SLOTMESH_ADMIN_RESTORE_KEY_BATCHES_H_
@@ -19,29 +19,63 @@
 
 namespace slotmesh::admin {
 
-// FAILED_PRECONDITION if the entry's value is too large for the destination. Changes nothing.
-absl::Status CheckValueSize(ClusterWriter& writer, int database, const node::Entry& entry);
+// The calls by which keys reach a destination. Those without a comment are ClusterWriter's.
+class KeySink {
+ public:
+  virtual ~KeySink() = default;
+
+  virtual absl::Status Start(absl::Span<KeyState> states, const WriteOptions& options) = 0;
+  virtual absl::Status Finish() = 0;
+  virtual absl::Status WriteLarge(const KeyState& state, const EncodedValue& value,
+                                  const WriteOptions& options) = 0;
+  virtual absl::StatusOr<bool> IsEmpty(int database) = 0;
+  // FAILED_PRECONDITION if the entry's value is too large for the destination. Changes nothing.
+  virtual absl::Status CheckValueSize(int database, const node::Entry& entry) = 0;
+};
+
+// The KeySink of a running cluster or server.
+class WriterSink final : public KeySink {
+ public:
+  explicit WriterSink(ClusterWriter::Environment environment) : writer_(std::move(environment)) {}
+
+  ClusterWriter& writer() { return writer_; }
+
+  absl::Status Start(absl::Span<KeyState> states, const WriteOptions& options) override {
+    return writer_.Start(states, options);
+  }
+  absl::Status Finish() override { return writer_.Finish(); }
+  absl::Status WriteLarge(const KeyState& state, const EncodedValue& value,
+                          const WriteOptions& options) override {
+    return writer_.WriteLarge(state, value, options);
+  }
+  absl::StatusOr<bool> IsEmpty(int database) override { return writer_.IsEmpty(database); }
+  absl::Status CheckValueSize(int database, const node::Entry& entry) override;
+
+ private:
+  ClusterWriter writer_;
+};
 
 // The entry as a pool of one key.
 KeyPool PoolOfEntry(const node::Entry& entry);
 
 class KeyBatches {
  public:
-  using GoOn = absl::FunctionRef<bool(const ImportProgress&)>;
+  // Shows the progress. Returns false if the user has interrupted the work.
+  using OnProgress = absl::FunctionRef<bool(const ImportProgress&)>;
 
   // A batch ends at whichever of these it reaches first.
   static constexpr size_t kKeysMax = 4000;
   static constexpr size_t kBytesMax = 4 << 20;
 
-  // Borrows `writer` and `go_on`, which it calls after each batch. `keys` is the expected total.
-  KeyBatches(ClusterWriter& writer, WriteAction action, uint64_t keys, GoOn go_on)
-      : writer_(&writer), action_(action), go_on_(go_on), progress_{.keys = keys, .copying = 1} {}
+  // Borrows `sink` and `go_on`, which it calls after each batch. `keys` is the expected total.
+  KeyBatches(KeySink& sink, WriteAction action, uint64_t keys, OnProgress go_on)
+      : sink_(&sink), action_(action), go_on_(go_on), progress_{.keys = keys, .copying = 1} {}
 
   // Short strings go by SET, which the destination must allow besides RESTORE, or by MSET if it
   // allows that.
   void set_sends_text() { sends_text_ = true; }
 
-  // Both return the writer's errors, or CANCELLED if `go_on` is false before the last key.
+  // Both return the sink's errors, or CANCELLED if `go_on` is false before the last key.
   absl::Status Add(int database, const node::Entry& entry,
                    std::optional<slots::Slot> hash_slot = std::nullopt);
   absl::Status Flush();  // Returns when the cluster has all keys so far.
@@ -49,14 +83,19 @@ class KeyBatches {
   // `arrival`, which may be null. REQUIRES: the action is kLookUp.
   absl::Status LookUp(int database, const node::Entry& entry, std::optional<slots::Slot> hash_slot,
                       Arrival* arrival);
-  // Hands the next keys to `writer`, which it borrows instead. Flushes if that is another one.
-  absl::Status SwitchTo(ClusterWriter& writer);
+  // Hands the next keys to `sink`, which it borrows instead. Flushes if that is another one.
+  absl::Status SwitchTo(KeySink& sink);
 
   // The keys that the cluster had already, and the first of them. kReplace does not find out.
   uint64_t existing() const { return existing_; }
   const std::string& first_existing() const { return first_existing_; }
 
  private:
+  struct Measured {
+    Arrival* arrival = nullptr;
+    uint64_t bytes = 0;
+  };
+
   // Waits for the batch that is under way.
   absl::Status Await();
   // Waits for the last batch, and starts the next.
@@ -65,10 +104,12 @@ class KeyBatches {
   WriteOptions Options();
   // Counts the `keys` of a write that has ended, or adds the progress to its error.
   absl::Status Account(const absl::Status& written, size_t keys);
+  absl::Status WithProgress(const absl::Status& error) const;
+  absl::Status Interruption() const;
 
-  ClusterWriter* writer_;
+  KeySink* sink_;
   const WriteAction action_;
-  const GoOn go_on_;
+  const OnProgress go_on_;
   bool sends_text_ = false;
   ImportProgress progress_;
   // The two vectors of states take turns and keep their strings, so a small key allocates nothing.
@@ -82,7 +123,7 @@ class KeyBatches {
   size_t sent_ = 0;
   std::vector<std::string> found_;
   // The tally and the size of each key that LookUp has added to the batch.
-  absl::flat_hash_map<std::string, std::pair<Arrival*, uint64_t>> measured_;
+  absl::flat_hash_map<std::string, Measured> measured_;
 };
 
 }  // namespace slotmesh::admin

@@ -43,6 +43,7 @@ class LargeValue final : public node::ValueType, public node::Object {
   void Serialise(const Object& object, node::RdbWriter& writer) const override;
   // A collection has the digest that it has when loaded.
   void Digest(const Object& object, node::DigestSink& sink) const override;
+  // Any time but kNoExpiry says that fields have deadlines.
   node::UnixMillis NextDue(const Object& /*object*/) const override {
     return encoded_.form() == node::RdbType::kHash2 ? 0 : node::kNoExpiry;
   }

@@ -14,6 +14,7 @@
 #include "node/persist/output_file.h"
 #include "node/persist/rdb_file_writer.h"
 #include "node/persist/rdb_save.h"
+#include "slots/base/status_macros.h"
 #include "slots/hash_slot.h"
 #include "slots/tenant_libraries.h"
 
@@ -33,17 +34,18 @@ class RdbOutput {
 
   absl::Status Add(int database, const node::Entry& entry) {
     writer_.Entry(database, entry);
-    return !drained_.ok() || writer_.size() < kChunkBytes ? drained_ : WriteChunk();
+    RETURN_IF_ERROR(drained_);
+    return writer_.size() < kChunkBytes ? absl::OkStatus() : WriteChunk();
   }
 
   absl::Status Commit() {
     writer_.ModuleAux(modules_, node::ModuleValues::Part::kAfterKeys);
     writer_.End();
-    absl::Status status = WriteChunk();
+    RETURN_IF_ERROR(WriteChunk());
     std::string trailer;
     node::RdbWriter(&trailer).Millis(static_cast<int64_t>(checksum_));  // Little-endian.
-    if (status.ok()) status = file_->Write(trailer);
-    return status.ok() ? file_->Commit() : status;
+    RETURN_IF_ERROR(file_->Write(trailer));
+    return file_->Commit();
   }
 
  private:
@@ -68,7 +70,7 @@ class RdbExport {
  public:
   // Borrows all.
   RdbExport(SavedKeys& keys, const RestoreOptions& restore, const ExportOptions& options,
-            KeyBatches::GoOn go_on)
+            KeyBatches::OnProgress go_on)
       : keys_(keys), restore_(restore), options_(options), go_on_(go_on) {}
 
   absl::Status Plan();
@@ -97,7 +99,7 @@ class RdbExport {
   SavedKeys& keys_;
   const RestoreOptions& restore_;
   const ExportOptions& options_;
-  const KeyBatches::GoOn go_on_;
+  const KeyBatches::OnProgress go_on_;
   Files files_;
   uint64_t total_ = 0;
 };
@@ -132,24 +134,26 @@ std::string RdbExport::PathOf(const Files::value_type& file) const {
 }
 
 absl::Status RdbExport::Count(uint64_t* count, uint64_t total) const {
-  const bool stops = ++*count % KeyBatches::kKeysMax == 0 &&
-                     !go_on_({.keys = total, .copied = *count, .copying = 1});
-  return stops ? absl::CancelledError("interrupted before all files were written")
-               : absl::OkStatus();
+  ++*count;
+  if (*count % KeyBatches::kKeysMax != 0 || go_on_({.keys = total, .copied = *count, .copying = 1}))
+    return absl::OkStatus();
+  return absl::CancelledError("interrupted before all files were written");
 }
 
+// A file's header names its version, so a first pass must find out which forms the file needs.
 absl::Status RdbExport::Plan() {
-  absl::Status status = keys_.ForEach([this](const SavedKeys::Key& key) {
+  RETURN_IF_ERROR(keys_.ForEach([this](const SavedKeys::Key& key) {
     Planned& file = FileOf(key).second;
     ++file.keys;
     const bool fields_expire = key.entry.PartsDue() != node::kNoExpiry;
+    // Only Redis has a form for key metadata. For expiring fields, Redis and Valkey each have their
+    // own.
     if (key.entry.has_metadata() || (fields_expire && options_.for_redis))
       file.reader = node::RdbFileFor::kRedis;
     if (fields_expire && file.reader == node::RdbFileFor::kAnybody)
       file.reader = node::RdbFileFor::kValkey9;
     return Count(&total_, 0);
-  });
-  if (!status.ok()) return status;
+  }));
   // Function libraries need a file even if there is no key.
   if (files_.empty()) files_[{keys_.files().size() - 1, 0}].source = &keys_.files().back();
   for (const Files::value_type& file : files_) {
@@ -194,10 +198,12 @@ absl::Status RdbExport::Open(Files::value_type& file, int64_t now_ms) {
 
 absl::Status RdbExport::CommitBefore(const SavedKeys::File* end, int64_t now_ms) {
   for (Files::value_type& file : files_) {
-    if (file.second.source >= end || std::exchange(file.second.written, true)) continue;
-    absl::Status status = Open(file, now_ms);
-    if (status.ok()) status = std::exchange(file.second.output, nullptr)->Commit();
-    if (!status.ok()) return status;
+    Planned& planned = file.second;
+    if (planned.source >= end || planned.written) continue;
+    RETURN_IF_ERROR(Open(file, now_ms));  // A file without keys is not open yet.
+    RETURN_IF_ERROR(planned.output->Commit());
+    planned.output.reset();
+    planned.written = true;
   }
   return absl::OkStatus();
 }
@@ -210,16 +216,16 @@ absl::Status RdbExport::Write(int64_t now_ms) {
         absl::StrCat("cannot create ", options_.folder, ": ", error.message()));
   const SavedKeys::File* current = nullptr;
   uint64_t written = 0;
-  absl::Status status = keys_.ForEach([&](const SavedKeys::Key& key) {
-    absl::Status done = std::exchange(current, &key.file) == &key.file
-                            ? absl::OkStatus()
-                            : CommitBefore(current, now_ms);
+  RETURN_IF_ERROR(keys_.ForEach([&](const SavedKeys::Key& key) -> absl::Status {
+    // The files of earlier sources get no more keys. Closing them bounds the open ones.
+    if (current != &key.file) RETURN_IF_ERROR(CommitBefore(&key.file, now_ms));
+    current = &key.file;
     Files::value_type& file = FileOf(key);
-    if (done.ok()) done = Open(file, now_ms);
-    if (done.ok()) done = file.second.output->Add(key.database, key.entry);
-    return done.ok() ? Count(&written, total_) : done;
-  });
-  return status.ok() ? CommitBefore(keys_.files().data() + keys_.files().size(), now_ms) : status;
+    RETURN_IF_ERROR(Open(file, now_ms));
+    RETURN_IF_ERROR(file.second.output->Add(key.database, key.entry));
+    return Count(&written, total_);
+  }));
+  return CommitBefore(keys_.files().data() + keys_.files().size(), now_ms);
 }
 
 ExportReport RdbExport::Report() const {
@@ -233,14 +239,12 @@ ExportReport RdbExport::Report() const {
 
 absl::StatusOr<ExportReport> ExportRdbFiles(const SavedData& data, const RestoreOptions& restore,
                                             const ExportOptions& options, int64_t now_ms,
-                                            KeyBatches::GoOn go_on) {
-  absl::StatusOr<SavedKeys> keys = SavedKeys::Open(data, restore.choice, now_ms);
-  if (!keys.ok()) return keys.status();
-  if (keys->files().empty()) return ExportReport();
-  RdbExport files(*keys, restore, options, go_on);
-  absl::Status status = files.Plan();
-  if (status.ok() && !restore.dry_run) status = files.Write(now_ms);
-  if (!status.ok()) return status;
+                                            KeyBatches::OnProgress go_on) {
+  ASSIGN_OR_RETURN(SavedKeys keys, SavedKeys::Open(data, restore.choice, now_ms));
+  if (keys.files().empty()) return ExportReport();
+  RdbExport files(keys, restore, options, go_on);
+  RETURN_IF_ERROR(files.Plan());
+  if (!restore.dry_run) RETURN_IF_ERROR(files.Write(now_ms));
   return files.Report();
 }
 

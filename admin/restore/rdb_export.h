@@ -33,7 +33,7 @@ struct ExportReport {
 // Without `restore.replace`, it refuses to overwrite a file. Calls `go_on` as Restore() does.
 absl::StatusOr<ExportReport> ExportRdbFiles(const SavedData& data, const RestoreOptions& restore,
                                             const ExportOptions& options, int64_t now_ms,
-                                            KeyBatches::GoOn go_on);
+                                            KeyBatches::OnProgress go_on);
 
 }  // namespace slotmesh::admin
 

@@ -19,6 +19,7 @@
 namespace slotmesh::admin {
 namespace {
 
+// A pass releases the file's pages after each step, so its memory does not grow with the file.
 constexpr size_t kFileStepBytes = 1 << 20;
 
 absl::Status FaultOfFile(const std::string& path, const absl::Status& fault) {
@@ -116,6 +117,7 @@ absl::Status FilePass::Read(const std::string& path, const node::MappedFile& fil
     done = reader.Step(kFileStepBytes);
     file.Release(bytes.substr(begin, reader.position() - begin));
   }
+  // The caller's own error must not be reported as a fault of the file.
   if (!refused_.ok()) return refused_;
   if (!done.ok()) return FaultOfFile(path, done.status());
   if (reader.position() == bytes.size()) return absl::OkStatus();
@@ -155,6 +157,7 @@ absl::StatusOr<RdbSource> RdbSource::Open(const std::string& path, Modules modul
 }
 
 absl::StatusOr<RdbNotes> RdbSource::ReadHead() const {
+  // The error ends the pass at the first key.
   const auto stop = [](int, node::Entry&) { return absl::CancelledError(); };
   FilePass pass(stop, modules_, skips_large_values_);
   const absl::Status read = pass.Read(path_, file_, trusted_);

@@ -1,7 +1,9 @@
 // Brings saved data, or some of its keys, back into a running cluster of any shape.
 //
-// It reads the files twice. The first pass checks them and asks the cluster which keys exist, so a
-// refusal changes nothing. Blocks. Its memory does not grow with the number of keys.
+// A restore cannot be undone, and the target may be in use. So it reads the files twice. The first
+// pass checks them, asks the target which keys exist and plans the other steps, so a refusal
+// changes nothing. The second pass writes. Blocks. Its memory does not grow with the number of
+// keys.
 #ifndef SLOTMESH_ADMIN_RESTORE_RESTORE_H_
 #define SLOTMESH_ADMIN_RESTORE_RESTORE_H_
 
@@ -52,8 +54,8 @@ struct RestoreReport {
 // ones, and a standalone node refuses. A partial choice leaves out users, settings and modules'
 // records. Calls `go_on` as KeyBatches does; `keys` is 0 in the first pass.
 absl::StatusOr<RestoreReport> Restore(const SavedData& data, const RestoreOptions& options,
-                                      const RestoreTarget::Environment& environment,
-                                      KeyBatches::GoOn go_on);
+                                      RestoreTarget& target, int64_t now_ms,
+                                      KeyBatches::OnProgress go_on);
 
 }  // namespace slotmesh::admin
 

@@ -3,6 +3,7 @@
 #ifndef SLOTMESH_ADMIN_RESTORE_RESTORE_CONFIG_H_
 #define SLOTMESH_ADMIN_RESTORE_RESTORE_CONFIG_H_
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -21,9 +22,14 @@ struct ConfigPlan {
 
 // With `replace`, nothing is kept. REQUIRES: the target has a layout.
 absl::StatusOr<ConfigPlan> PlanConfig(const backup::ClusterRecord& saved, bool replace,
-                                      const RestoreTarget& target);
+                                      RestoreTarget& target);
+// Removes from *settings those that would evict the restored keys: a maxmemory below what a primary
+// holds, and a maxmemory-policy if a primary is above the limit that stays. Returns a sentence for
+// each. Call after the last key.
+std::vector<std::string> DropEvictingSettings(RestoreTarget& target,
+                                              std::map<std::string, std::string>* settings);
 // It may end the tool's own login, so it is a restore's last step. Adds to *warnings the
-// members that have not applied the change.
+// members that have not applied the change, and the cluster's own warnings.
 absl::Status ApplyConfig(const backup::ClusterRecord& changes, RestoreTarget& target,
                          std::vector<std::string>* warnings);
 

@@ -1,73 +1,101 @@
-// The cluster or server that a restore fills. Thread-compatible. Calls block.
+// The cluster or server that a restore fills. It is all that Restore() sees of the outside, so the
+// restore's decisions need no socket, thread or sleep. ConnectedTarget is the real one, and the
+// unit tests have one in memory. Thread-compatible. Calls block.
+//
+// A target is one of three kinds:
+//
+//   a cluster's ordinary port   takes ordinary and whole databases
+//   a standalone node           has only one set of numbered databases
+//   a single port               looks like a standalone node, but has no layout
 #ifndef SLOTMESH_ADMIN_RESTORE_RESTORE_TARGET_H_
 #define SLOTMESH_ADMIN_RESTORE_RESTORE_TARGET_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <memory>
 #include <optional>
+#include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "admin/repository/records.h"
-#include "admin/resp/backup_calls.h"
+#include "admin/import/destination_capacity.h"
+#include "admin/import/index_copy.h"
+#include "admin/import/library_copy.h"
+#include "admin/resp/fan_out.h"
 #include "admin/resp/layout.h"
-#include "admin/session/session.h"
-#include "admin/writer/writer.h"
+#include "admin/restore/key_batches.h"
+#include "admin/rpc/client.h"
+#include "slots/base/status_macros.h"
 #include "slots/whole_slots.h"
 
 namespace slotmesh::admin {
 
 class RestoreTarget {
  public:
-  struct Environment {
-    ClusterWriter::Environment cluster;
-    std::function<absl::StatusOr<Session>()> connect;  // To the cluster's Admin service.
+  // Sends a command on one connection, as RespClient::Ask() does.
+  using Connection =
+      std::function<absl::StatusOr<node::ReplyValue>(const std::vector<std::string>&)>;
+  struct Description {
+    std::string name;  // For errors.
+    HostPort member;   // The one that the user has named.
+    bool clustered = false;
+    // The reply to SERVERBACKUP LAYOUT. It is an error for a single port, an older release, another
+    // server, and a user without that right.
+    absl::StatusOr<Layout> layout = absl::UnknownError("");
   };
 
-  // Borrows `environment`.
-  explicit RestoreTarget(const Environment& environment)
-      : env_(environment),
-        writer_(environment.cluster),
-        finder_(env_.cluster.member, env_.cluster.open) {}
+  virtual ~RestoreTarget() = default;
 
   // Call before the other methods.
-  absl::Status Inspect();
+  absl::Status Inspect() {
+    ASSIGN_OR_RETURN(description_, Describe());
+    return absl::OkStatus();
+  }
 
-  const ClusterWriter::Environment& cluster() const { return env_.cluster; }
-  // False for a standalone server and for a single port.
-  bool clustered() const { return clustered_; }
-  // As of Inspect(). Absent for a single port, an older release and another server.
-  const std::optional<Layout>& layout() const { return layout_; }
-  const absl::Status& why_no_layout() const { return why_no_layout_; }
-  bool takes_whole_databases() const { return layout_.has_value() && layout_->clustered; }
-  bool HasDatabase(const slots::DatabaseName& name) const;
+  // --- As of Inspect(). ---
+  const std::string& name() const { return description_.name; }
+  const HostPort& member() const { return description_.member; }
+  bool clustered() const { return description_.clustered; }
+  const absl::StatusOr<Layout>& layout() const { return description_.layout; }
+  bool takes_whole_databases() const { return layout().ok() && layout()->clustered; }
+  bool HasDatabase(const slots::DatabaseName& database) const {
+    return layout().ok() &&
+           std::ranges::count(layout()->databases, database, &slots::WholeDatabase::name) > 0;
+  }
 
+  // --- Keys. ---
+  // The numbered databases of the target's port.
+  virtual KeySink& port() = 0;
+  // The whole database is the sink's database 0. The two last results stay valid.
+  virtual KeySink& SinkOf(const slots::DatabaseName& database) = 0;
+  // The result borrows this object.
+  virtual DestinationCapacity ReadCapacity() = 0;
   // The number of keys that each primary has evicted so far. Lacks those that do not say.
-  std::map<std::string, uint64_t> CountEvictions();
+  virtual std::map<std::string, uint64_t> CountEvictions() = 0;
+  // Returns a sentence for each shard with a replica that does not acknowledge the writes so far.
+  virtual std::vector<std::string> AwaitReplicas(const std::set<int>& databases) = 0;
 
-  ClusterWriter& writer() { return writer_; }
-  // The whole database is its database 0.
-  ClusterWriter::Environment EnvironmentOf(const slots::DatabaseName& name);
-  // Likewise. The two last results stay valid.
-  ClusterWriter& WriterOf(const slots::DatabaseName& name);
-  absl::StatusOr<AdminClient*> Admin();
+  // --- Everything else. ---
+  // As LibraryCopy::Sync().
+  virtual absl::Status LoadSharedLibraries(const LibraryTexts& libraries, bool replace) = 0;
+  // As CopyIndex(). With `whole`, the index goes to that database instead of a numbered one.
+  virtual void CreateIndex(const node::StoredIndex& index, const slots::DatabaseName* whole,
+                           IndexCopyOptions options, IndexReport* report) = 0;
+  // The present ones, also after a failover.
+  virtual absl::StatusOr<std::vector<HostPort>> Primaries() = 0;
+  virtual absl::StatusOr<Connection> Connect(const HostPort& server) = 0;
+  // As AskServers().
+  virtual std::vector<ServerReply> AskEach(const std::vector<HostPort>& servers,
+                                           const std::vector<std::string>& words) = 0;
+  // The first call connects, so a restore of only keys needs no access to the Admin service.
+  virtual absl::StatusOr<AdminClient*> Admin() = 0;
 
  private:
-  absl::StatusOr<RespClient> OpenDatabase(const slots::DatabaseName& name);
+  virtual absl::StatusOr<Description> Describe() = 0;
 
-  const Environment& env_;
-  ClusterWriter writer_;
-  LayoutFinder finder_;
-  bool clustered_ = false;
-  std::optional<Layout> layout_;
-  absl::Status why_no_layout_;
-  // The last used comes last.
-  std::vector<std::pair<slots::DatabaseName, std::unique_ptr<ClusterWriter>>> database_writers_;
-  std::optional<Session> session_;
+  Description description_;
 };
 
 }  // namespace slotmesh::admin

@@ -7,8 +7,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "admin/restore/large_value.h"
 #include "admin/session/advice.h"
 #include "node/resp/glob.h"
+#include "node/types/hash.h"
+#include "slots/base/status_macros.h"
 #include "slots/hash_slot.h"
 #include "slots/tenant_libraries.h"
 
@@ -42,43 +45,71 @@ bool KeyChoice::Includes(const slots::DatabaseName& name, bool is_whole) const {
   return name == slots::DatabaseName{user, static_cast<uint32_t>(*database)};
 }
 
+node::UnixMillis ExpiryShift::Shifted(node::UnixMillis deadline) const {
+  node::UnixMillis shifted = 0;
+  if (deadline == node::kNoExpiry || __builtin_add_overflow(deadline, by_ms_, &shifted)) {
+    return deadline;
+  }
+  return std::max<node::UnixMillis>(shifted, 1);  // To RESTORE, 0 means no deadline.
+}
+
+void ExpiryShift::Apply(node::Entry& entry) const {
+  if (by_ms_ == 0) return;
+  // An entry that has a deadline keeps its address.
+  if (entry.has_expiry()) node::Entry::WithExpiry(&entry, Shifted(entry.expiry()));
+  if (entry.kind() != node::ValueKind::kHash || entry.PartsDue() == node::kNoExpiry) return;
+  if (EncodedValue* const large = LargeValue::In(entry))
+    return large->set_deadline_shift([*this](int64_t deadline) { return Shifted(deadline); });
+  auto& hash = static_cast<node::Hash&>(*entry.object());
+  const node::FieldClock clock{.now = saved_ms_ + by_ms_, .hide_expired = false};
+  // The fields are collected first, because SetExpiry() may restructure the hash.
+  std::vector<std::pair<std::string, node::UnixMillis>> fields;
+  hash.ForEach(clock, [&fields](const node::Hash::Pair& pair) {
+    if (pair.expiry != node::kNoExpiry) fields.emplace_back(pair.field, pair.expiry);
+  });
+  for (const auto& [field, deadline] : fields) {
+    hash.SetExpiry(field, Shifted(deadline), clock, node::TypeSettings());
+  }
+}
+
 absl::Status SavedKeys::Add(const SavedFile& file, const backup::ClusterRecord& record,
                             int64_t now_ms) {
-  absl::StatusOr<RdbSource> source = RdbSource::Open(file.path, RdbSource::Modules::kKeepOpaque);
-  if (!source.ok()) return source.status();
+  ASSIGN_OR_RETURN(RdbSource source, RdbSource::Open(file.path, RdbSource::Modules::kKeepOpaque));
   if (file.origin.has_value()) {
-    source->set_trusted();
-    source->set_skips_large_values();
+    // slotmesh has written this file, and the repository has checked each of its objects.
+    source.set_trusted();
+    source.set_skips_large_values();
   }
-  absl::StatusOr<RdbNotes> notes = source->ReadHead();
-  if (!notes.ok()) return notes.status();
+  ASSIGN_OR_RETURN(RdbNotes notes, source.ReadHead());
   if (file.origin.has_value()) {
-    notes->saved_ms = file.origin->ms;
-    notes->whole_databases = file.origin->state.databases;
-    std::erase_if(notes->whole_databases,
+    // A scratch node may have written the file. It knows neither the moment nor the cluster's map.
+    notes.saved_ms = file.origin->ms;
+    notes.whole_databases = file.origin->state.databases;
+    std::erase_if(notes.whole_databases,
                   [&](const auto& one) { return !file.origin->slots.Contains(one.slot); });
   }
   // The log of a shard lacks the changes of indexes.
   if (file.origin.has_value() && file.origin->state.clustered) {
-    notes->indexes.clear();
-    for (const std::string& stored : record.indexes) notes->AddIndex(stored);
+    notes.indexes.clear();
+    for (const std::string& stored : record.indexes) notes.AddIndex(stored);
   }
-  if (choice_.shifts_expiries && !notes->saved_ms.has_value()) {
+  if (choice_.shifts_expiries && !notes.saved_ms.has_value()) {
     return absl::FailedPreconditionError(absl::StrCat(
         file.path, " does not say when it was saved, so its expiries cannot be shifted"));
   }
-  const ExpiryShift shift(choice_.shifts_expiries ? notes->saved_ms.value_or(0) : now_ms, now_ms);
-  files_.push_back({file.origin, *std::move(source), *std::move(notes), shift});
+  const ExpiryShift shift(choice_.shifts_expiries ? notes.saved_ms.value_or(0) : now_ms, now_ms);
+  files_.push_back({file.origin, std::move(source), std::move(notes), shift});
   return absl::OkStatus();
 }
 
 absl::StatusOr<SavedKeys> SavedKeys::Open(const SavedData& data, const KeyChoice& choice,
                                           int64_t now_ms) {
   SavedKeys keys(choice);
+  // Overlays come first, so that a pass knows their keys when it meets the older values.
   for (const bool overlays : {true, false}) {
     for (const SavedFile& file : data.files) {
       if ((file.origin.has_value() && file.origin->overlay) != overlays) continue;
-      if (absl::Status added = keys.Add(file, data.record, now_ms); !added.ok()) return added;
+      RETURN_IF_ERROR(keys.Add(file, data.record, now_ms));
     }
   }
   return keys;
@@ -99,6 +130,7 @@ std::optional<SavedKeys::Key> SavedKeys::Choose(File& file, int database,
                           : records.end();
   const slots::WholeDatabase* const whole = record == records.end() ? nullptr : &*record;
   const slots::Slot slot = whole != nullptr ? whole->slot : slots::HashSlot(entry.key());
+  // A file may also have keys of slots that were leaving or arriving. Another file supplies those.
   if (file.origin.has_value() && file.origin->state.clustered) {
     const bool foreign_database = whole == nullptr && slots::IsWholeSlot(database);
     if (foreign_database || !file.origin->slots.Contains(slot)) return std::nullopt;
@@ -114,8 +146,8 @@ std::optional<SavedKeys::Key> SavedKeys::Choose(File& file, int database,
 
 // Shards are saved at different moments, so a slot that moved in between is in two files.
 absl::Status SavedKeys::CheckApart(const File& file) const {
-  for (const File* earlier = files_.data(); earlier != &file && !file.origin.has_value();
-       ++earlier) {
+  if (file.origin.has_value()) return absl::OkStatus();  // A backup says which file counts.
+  for (const File* earlier = files_.data(); earlier != &file; ++earlier) {
     const slots::SlotSet both = earlier->slots & file.slots;
     if (both.empty()) continue;
     return WithAdvice(
@@ -137,6 +169,7 @@ absl::Status SavedKeys::ForEach(Visit visit) {
       if (!key.has_value()) return absl::OkStatus();
       if (!overlaid.empty() && overlaid.contains({database, std::string(entry.key())}))
         return absl::OkStatus();
+      // This precedes the expiry, because even an expired key hides its older value.
       if (file.is_overlay()) overlaid.emplace(database, entry.key());
       if (file.shift.IsExpired(entry)) {
         ++expired_;
@@ -145,10 +178,10 @@ absl::Status SavedKeys::ForEach(Visit visit) {
       file.shift.Apply(entry);
       return visit(*key);
     });
-    if (!notes.ok()) return notes.status();
-    file.source.set_trusted();
+    RETURN_IF_ERROR(notes.status());
+    file.source.set_trusted();  // This pass has verified the checksum.
     file.notes.module_records = std::move(notes->module_records);
-    if (absl::Status apart = CheckApart(file); !apart.ok()) return apart;
+    RETURN_IF_ERROR(CheckApart(file));
   }
   return absl::OkStatus();
 }

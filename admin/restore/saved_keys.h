@@ -1,5 +1,9 @@
 // The keys that a restore chooses from RDB files: ordinary files, or those of a backup.
 //
+// Files may overlap, because shards are saved at different moments while slots move. A backup says
+// which slots each of its files supplies. An *overlay* is a file with the keys that had already
+// moved out of another file's slots. Its keys win.
+//
 // Thread-compatible. A pass holds one value in memory, and the names of the keys of overlays. A
 // large value of a backup stays in its file, and its entry has a LargeValue.
 #ifndef SLOTMESH_ADMIN_RESTORE_SAVED_KEYS_H_
@@ -13,8 +17,8 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "admin/repository/records.h"
-#include "admin/restore/expiry_shift.h"
 #include "admin/restore/rdb_source.h"
+#include "node/keyspace/entry.h"
 #include "slots/slot_set.h"
 
 namespace slotmesh::admin {
@@ -52,6 +56,24 @@ struct KeyChoice {
   bool ordinary = true;  // The kinds of database.
   bool whole = true;
   bool shifts_expiries = false;
+};
+
+// Moves the deadlines of a key and its fields, so that each has the time that it had left when its
+// file was saved.
+class ExpiryShift {
+ public:
+  // Equal times keep all deadlines.
+  ExpiryShift(int64_t saved_ms, int64_t now_ms) : saved_ms_(saved_ms), by_ms_(now_ms - saved_ms) {}
+
+  // True if the key is dead even with its new deadline.
+  bool IsExpired(const node::Entry& entry) const { return entry.IsExpired(saved_ms_); }
+  void Apply(node::Entry& entry) const;
+
+ private:
+  node::UnixMillis Shifted(node::UnixMillis deadline) const;
+
+  int64_t saved_ms_;
+  int64_t by_ms_;
 };
 
 class SavedKeys {

@@ -18,6 +18,7 @@
 #include "admin/cli/slot_list.h"
 #include "admin/cli/table.h"
 #include "admin/repository/time_text.h"
+#include "admin/restore/connected_target.h"
 #include "admin/restore/rdb_export.h"
 #include "admin/restore/restore.h"
 #include "admin/view/json_output.h"
@@ -218,14 +219,15 @@ class RestoreRun {
         line_.Show(absl::StrFormat("copying: %d of %d keys", progress.copied, progress.keys));
       return !interrupted;
     };
+    const int64_t now_ms = absl::ToUnixMillis(cli_.environment.now());
     if (args_.to_rdb.empty()) {
-      const absl::StatusOr<RestoreReport> report = Restore(data, options_, target_, go_on);
+      ConnectedTarget target(target_);
+      const absl::StatusOr<RestoreReport> report = Restore(data, options_, target, now_ms, go_on);
       if (report.ok()) DescribeRestore(*report, options_, &out_);
       return report.status();
     }
     const absl::StatusOr<ExportReport> report =
-        ExportRdbFiles(data, options_, {args_.to_rdb, args_.rdb_for == "redis"},
-                       absl::ToUnixMillis(cli_.environment.now()), go_on);
+        ExportRdbFiles(data, options_, {args_.to_rdb, args_.rdb_for == "redis"}, now_ms, go_on);
     if (report.ok()) DescribeExport(*report, options_, &out_);
     return report.status();
   }
@@ -234,7 +236,7 @@ class RestoreRun {
   const RestoreArguments& args_;
   RestoreOptions options_;
   CopyLine line_;
-  RestoreTarget::Environment target_;
+  ConnectedTarget::Environment target_;
   RestoreOutput out_;
 };
 
