@@ -1,12 +1,45 @@
 // The commands that change numbers, strings and booleans.
+#include <cmath>
 #include <utility>
 
+#include "absl/status/statusor.h"
 #include "node/commands/json/json_handlers.h"
 #include "node/commands/json/json_update.h"
-#include "node/json/arithmetic.h"
+#include "node/json/value.h"
 
 namespace slotmesh::node::json {
 namespace {
+
+enum class Operation : uint8_t { kAdd, kMultiply, kPower };
+
+bool Overflows(int64_t a, Operation operation, int64_t b, int64_t* result) {
+  if (operation == Operation::kAdd) return __builtin_add_overflow(a, b, result);
+  if (operation == Operation::kMultiply) return __builtin_mul_overflow(a, b, result);
+  // Exponentiation by squaring. The last square is skipped, because it could overflow unused.
+  for (*result = 1; b > 0; b /= 2) {
+    if (b % 2 == 1 && __builtin_mul_overflow(*result, a, result)) return true;
+    if (b > 1 && __builtin_mul_overflow(a, a, &a)) return true;
+  }
+  return b < 0;  // A negative exponent counts as an overflow.
+}
+
+double ComputeDouble(double a, Operation operation, double b) {
+  if (operation == Operation::kPower) return std::pow(a, b);
+  return operation == Operation::kAdd ? a + b : a * b;
+}
+
+// As in RedisJSON, two int64 give an int64, and other numbers a double. OUT_OF_RANGE if the result
+// does not fit.
+absl::StatusOr<Value> Compute(View a, Operation operation, View b) {
+  if (a.is_int64() && b.is_int64()) {
+    int64_t result = 0;
+    if (!Overflows(a.integer(), operation, b.integer(), &result)) return Value::OfInteger(result);
+    return absl::OutOfRangeError("numeric overflow");
+  }
+  const double result = ComputeDouble(a.number(), operation, b.number());
+  if (!std::isfinite(result)) return absl::OutOfRangeError("result is not a number");
+  return Value::OfDouble(result);
+}
 
 void ChangeNumbers(CommandContext& ctx, Args args, Operation operation) {
   Update update(ctx, args[2]);

@@ -1,5 +1,6 @@
 // JSON.SET, JSON.MSET and JSON.MERGE.
 #include <optional>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -7,13 +8,55 @@
 #include "node/commands/common/lookup.h"
 #include "node/commands/json/json_handlers.h"
 #include "node/commands/json/json_request.h"
+#include "node/json/edit.h"
 #include "node/json/limits.h"
-#include "node/json/named_location.h"
 #include "node/json/narrow_float.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node::json {
 namespace {
+
+// The way to a value by names and indexes. Unlike a Location, it keeps its meaning when a value on
+// the way is replaced.
+class NamedLocation {
+ public:
+  NamedLocation(View root, Location location);
+
+  void Append(std::string_view name) { steps_.push_back(Value::OfString(name)); }
+
+  // Replaces the value, or adds it as a member. Does nothing if the way no longer exists.
+  void Set(Value& root, Value value) const;
+
+ private:
+  std::vector<Value> steps_;  // Strings and integers.
+};
+
+NamedLocation::NamedLocation(View root, Location location) {
+  for (const uint32_t position : location) {
+    const Child child = *root.begin(position);
+    steps_.push_back(root.is_object() ? Value::CopyOf(child.name()) : Value::OfInteger(position));
+    root = child.value;
+  }
+}
+
+void NamedLocation::Set(Value& root, Value value) const {
+  std::vector<uint32_t> location;
+  View parent = root.view();
+  for (const Value& owned_step : steps_) {
+    const View step = owned_step.view();
+    if (step.is_string() ? !parent.is_object() : !parent.is_array()) return;
+    if (!step.is_string() && step.integer() >= parent.size()) return;
+    const std::optional<Child> child =
+        step.is_string() ? parent.Find(step.string()) : *parent.begin(step.integer());
+    if (!child.has_value()) {
+      if (&owned_step == &steps_.back()) AddMember(root, location, step.string(), std::move(value));
+      return;
+    }
+    location.push_back(child->position);
+    parent = child->value;
+  }
+  Replace(root, location, std::move(value));
+}
 
 enum class Condition : uint8_t { kAlways, kIfAbsent, kIfPresent };
 
