@@ -18,7 +18,7 @@ BuiltInSearch::BuiltInSearch(Engine& engine, KeyspaceListener& listener,
                .cluster = cluster == nullptr ? nullptr : this,
                .shared = cluster == nullptr ? nullptr : &cluster->shared_changes()}) {
   if (cluster == nullptr) return;
-  cluster->router().set_search(std::bind_front(&search::Switchboard::OnFrame, family_.board.get()));
+  cluster->router().set_search(std::bind_front(&search::CallRouter::OnFrame, family_.router.get()));
 }
 
 bool BuiltInSearch::Send(const slots::NodeId& to, std::string frame) {
@@ -41,26 +41,26 @@ void BuiltInSearch::WriteInfo(InfoText& text) const {
   // A module that has replaced the family writes its own section.
   if (!engine_.keyspace.index_records().has_listener()) return;
   const search::LocalIndexes::Totals totals = family_.indexes.Count();
-  const search::MemoryShare bytes = family_.indexes.bytes();
+  const search::IndexBytes bytes = family_.indexes.bytes();
   text.Section("Search");
   text.Add("search_number_of_indexes", totals.indexes);
   text.Add("search_scanning_indexes", totals.scanning);
   text.Add("search_documents", totals.documents);
   text.Add("search_pending_keys", totals.touched_keys);
   text.Add("search_unlinked_vectors", totals.unlinked_vectors);
-  text.Add("search_used_memory_indexes", bytes.lasting + bytes.transient);
-  text.Add("search_uncounted_memory", bytes.transient);
+  text.Add("search_used_memory_indexes", bytes.counted + bytes.uncounted);
+  text.Add("search_uncounted_memory", bytes.uncounted);
   text.Add("search_total_query_commands", family_.queries.counters().begun);
   text.Add("search_total_active_queries", family_.queries.waiting());
   text.Add("search_timeouts", family_.queries.counters().timed_out);
-  text.Add("search_bad_frames", family_.board == nullptr ? 0 : family_.board->bad_frames());
+  text.Add("search_bad_frames", family_.router == nullptr ? 0 : family_.router->bad_frames());
 }
 
 admin::SearchMetrics BuiltInSearch::Metrics() const {
   const search::LocalIndexes::Totals totals = family_.indexes.Count();
-  const search::MemoryShare bytes = family_.indexes.bytes();
+  const search::IndexBytes bytes = family_.indexes.bytes();
   return {.documents = totals.documents,
-          .memory_bytes = bytes.lasting + bytes.transient,
+          .memory_bytes = bytes.counted + bytes.uncounted,
           .scanning_indexes = totals.scanning,
           .timeouts = family_.queries.counters().timed_out};
 }

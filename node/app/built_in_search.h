@@ -24,7 +24,7 @@ class BuiltInSearch final : private search::Membership {
   void Stop() { family_.queries.CancelAll(); }
 
   ExtensionFamily AsExtension();
-  uint64_t uncounted_bytes() const { return family_.indexes.bytes().transient; }
+  uint64_t uncounted_bytes() const { return family_.indexes.bytes().uncounted; }
   void WriteInfo(InfoText& text) const;
   admin::SearchMetrics Metrics() const;
 

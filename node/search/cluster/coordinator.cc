@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/resp/errors.h"
+#include "node/search/execution/evaluate.h"
 #include "node/search/parser/request_parser.h"
 #include "slots/base/strings.h"
 #include "slots/base/time_units.h"
@@ -15,60 +16,74 @@ absl::Status NoSuchIndex(std::string_view name) {
   return absl::NotFoundError(StrCat(name.substr(0, kShownBytesMax), ": no such index"));
 }
 
-Coordinator::Coordinator(const Site& site, Switchboard* board, ScheduledTask* task,
+Coordinator::Coordinator(const SearchContext& context, CallRouter* router, ScheduledTask* task,
                          std::shared_ptr<LiveIndex> index, Args words, const Options& options)
-    : site_(site),
-      board_(board),
+    : context_(context),
+      router_(router),
       task_(task),
       options_(options),
       index_(std::move(index)),
-      everything_{.slots = SlotsOfDatabase(site.engine.keyspace, index_->follower().database())},
-      order_{.kind = options.kind,
-             .database = static_cast<uint32_t>(index_->follower().database()),
-             .default_dialect = static_cast<uint8_t>(site.engine.config.search_default_dialect),
-             .synced = options.synced,
-             .words = {words.begin(), words.end()}},
+      all_slots_{.slots = SlotsOfDatabase(context.engine.keyspace, index_->updater().database())},
+      query_call_{
+          .kind = options.kind,
+          .database = static_cast<uint32_t>(index_->updater().database()),
+          .default_dialect = static_cast<uint8_t>(context.engine.config.search_default_dialect),
+          .synced = options.synced,
+          .words = {words.begin(), words.end()}},
       reply_(&output_, options.protocol) {
-  order_.words.front() = index_->follower().definition()->name;  // An alias may change.
+  // The shards get the index's own name, because an alias may move to another index meanwhile.
+  query_call_.words.front() = index_->updater().definition()->name;
   Begin(words);
-  const int64_t wanted_ms = request_.timeout_ms.value_or(site.engine.config.search_timeout);
-  const int64_t most_ms = task == nullptr ? kUnslicedMillisMax : kTimeoutMillisMax;
-  const bool is_deleting = order_.purpose == Purpose::kDeletion;
-  const int64_t limit_ms = wanted_ms <= 0 || is_deleting ? most_ms : std::min(wanted_ms, most_ms);
-  deadline_ns_ = site.scheduler.now_ns() + limit_ms * kNanosPerMilli;
+  const int64_t requested_ms = request_.timeout_ms.value_or(context.engine.config.search_timeout);
+  int64_t limit_ms = task == nullptr ? kUnslicedMillisMax : kTimeoutMillisMax;
+  // A timeout of 0 asks for the longest time. A deletion always gets that, because it could
+  // otherwise stop with a part of the documents deleted.
+  if (requested_ms > 0 && query_call_.purpose != Purpose::kDeletion) {
+    limit_ms = std::min(limit_ms, requested_ms);
+  }
+  deadline_ns_ = context.scheduler.now_ns() + limit_ms * kNanosPerMilli;
 }
 
 void Coordinator::Begin(Args words) {
-  const Config& config = site_.engine.config;
+  const Config& config = context_.engine.config;
   absl::StatusOr<Request> request = ParseRequest(
-      order_.kind, words, index_->follower().definition(),
-      {.default_dialect = order_.default_dialect,
+      query_call_.kind, words, index_->updater().definition(), &FindFunction,
+      {.default_dialect = query_call_.default_dialect,
        .search_results_max = static_cast<uint64_t>(config.search_max_search_results),
        .aggregate_results_max = static_cast<uint64_t>(config.search_max_aggregate_results)});
   if (!request.ok()) return status_.Update(request.status());
   request_ = *std::move(request);
-  order_.purpose = options_.deletes ? Purpose::kDeletion : Purpose::kResults;
-  order_.digest = index_->digest();
-  order_.statistics.clear();
-  if (board_ != nullptr && site_.holdings.Servable(everything_) != everything_.slots)
-    return BeginFirstRound();
-  pass_ = std::make_unique<ShardPass>(ShardPass::Input{site_.engine, site_.holdings, *index_,
-                                                       order_, request_, everything_, task_,
-                                                       /*is_only_pass=*/true});
+  query_call_.purpose = options_.deletes ? Purpose::kDeletion : Purpose::kResults;
+  query_call_.digest = index_->digest();
+  query_call_.statistics.clear();
+  // A node that has the whole database needs no calls, so it can also answer within a transaction.
+  const bool has_all_slots =
+      router_ == nullptr || context_.servable_slots.For(all_slots_) == all_slots_.slots;
+  if (!has_all_slots) return BeginFirstRound();
+  pass_ = std::make_unique<ShardPass>(ShardPass::Input{.engine = context_.engine,
+                                                       .servable_slots = context_.servable_slots,
+                                                       .index = *index_,
+                                                       .query_call = query_call_,
+                                                       .request = request_,
+                                                       .assignment = all_slots_,
+                                                       .task = task_,
+                                                       .is_only_pass = true});
 }
 
-void Coordinator::FollowDefinition() {
+// FT.ALTER replaces an index with a new one of the same name. A request continues on that one.
+void Coordinator::RestartWithNewDefinition() {
   pass_.reset();
   round_.reset();
-  const std::string& name = order_.words.front();
-  std::shared_ptr<LiveIndex> next = site_.indexes.Find(index_->follower().database(), name);
-  // The user's rights were checked for the old prefixes.
+  const std::string& name = query_call_.words.front();
+  std::shared_ptr<LiveIndex> next = context_.indexes.Find(index_->updater().database(), name);
+  // The user's permissions were checked for the old prefixes only. A deletion must not reach an
+  // index other than the one that the client named.
   if (next == nullptr || options_.deletes ||
-      next->follower().definition()->prefixes != request_.definition->prefixes) {
+      next->updater().definition()->prefixes != request_.definition->prefixes) {
     return status_.Update(NoSuchIndex(name));
   }
   index_ = std::move(next);
-  Begin(std::vector<std::string_view>(order_.words.begin(), order_.words.end()));
+  Begin(std::vector<std::string_view>(query_call_.words.begin(), query_call_.words.end()));
 }
 
 // A deletion first asks for results, so that it removes nothing while a shard is missing.
@@ -77,24 +92,26 @@ void Coordinator::BeginFirstRound() {
 }
 
 void Coordinator::BeginRound(Purpose purpose) {
-  order_.purpose = purpose;
-  if (task_ == nullptr || board_ == nullptr) {
+  query_call_.purpose = purpose;
+  if (task_ == nullptr || router_ == nullptr) {
     return status_.Update(absl::FailedPreconditionError(
         "This request needs other nodes, so it cannot run in a transaction, a script or a module"));
   }
-  round_ = std::make_unique<Round>(*board_, *task_, order_, everything_.slots,
+  round_ = std::make_unique<Round>(*router_, *task_, query_call_, all_slots_.slots,
                                    options_.prefers_replicas);
 }
 
 bool Coordinator::Run(Budget& budget) {
   if (Gather(budget)) {
-    if (!merger_) return true;
+    if (!merger_) return true;  // The request has failed, or was a deletion.
     if (merger_->Run(reply_, budget)) {
       status_ = merger_->status();
       return true;
     }
+    // The merger waits for nothing but its next slice.
     if (task_ != nullptr) task_->Wake();
   }
+  // Without a task there is no next slice.
   if (task_ == nullptr || task_->now_ns() >= deadline_ns_) {
     TimeOut();
     return true;
@@ -104,9 +121,10 @@ bool Coordinator::Run(Budget& budget) {
 }
 
 bool Coordinator::Gather(Budget& budget) {
+  // The end of a pass or a round may begin another round.
   while (pass_ != nullptr || round_ != nullptr) {
     if (index_->is_dropped()) {
-      FollowDefinition();
+      RestartWithNewDefinition();
     } else if (pass_ != nullptr) {
       if (!pass_->Run(budget)) return false;
       EndPass();
@@ -123,6 +141,7 @@ void Coordinator::EndPass() {
   Answer& answer = pass->answer();
   if (answer.outcome == CallOutcome::kFailed)
     return status_.Update(WireStatus("-" + answer.reason));
+  // This node has lost a slot or its lease since Begin(). A round finds the new owner, or retries.
   if (answer.outcome != CallOutcome::kServed) return BeginFirstRound();
   std::vector<ShardResult> results;
   results.push_back({std::move(answer.parts)});
@@ -133,17 +152,20 @@ void Coordinator::EndRound() {
   const std::unique_ptr<Round> round = std::move(round_);
   status_ = round->coverage().status();
   if (!status_.ok()) return;
-  if (options_.deletes && order_.purpose == Purpose::kResults) {
+  if (options_.deletes && query_call_.purpose == Purpose::kResults) {
+    // All shards have answered. The deletion itself gets the longest time, as in the constructor.
     deadline_ns_ = task_->now_ns() + kTimeoutMillisMax * kNanosPerMilli;
     return BeginRound(Purpose::kDeletion);
   }
-  if (order_.purpose != Purpose::kStatistics) return BeginMerge(round->coverage().TakeResults());
+  if (query_call_.purpose != Purpose::kStatistics)
+    return BeginMerge(round->coverage().TakeResults());
+  // Each shard scores with the sum, so a score does not depend on where the document is.
   TextStatistics sum;
   for (const ShardResult& result : round->coverage().TakeResults()) {
     if (!AddStatistics(result.parts.front(), &sum))
       return status_.Update(absl::DataLossError(kMalformedResult));
   }
-  order_.statistics = EncodeStatistics(sum);
+  query_call_.statistics = EncodeStatistics(sum);
   BeginRound(Purpose::kResults);
 }
 
@@ -152,10 +174,10 @@ void Coordinator::BeginMerge(std::vector<ShardResult> results) {
 }
 
 void Coordinator::TimeOut() {
-  std::string obstacle = "the result takes too long to merge";
-  if (pass_ != nullptr) obstacle = pass_->DescribeObstacle();
-  if (round_ != nullptr) obstacle = round_->DescribeObstacle();
-  status_ = WireStatus(StrCat("-Timeout limit was reached: ", obstacle));
+  std::string wait_reason = "the result takes too long to merge";
+  if (pass_ != nullptr) wait_reason = pass_->DescribeWait();
+  if (round_ != nullptr) wait_reason = round_->DescribeWait();
+  status_ = WireStatus(StrCat("-Timeout limit was reached: ", wait_reason));
   timed_out_ = true;
 }
 

@@ -1,8 +1,14 @@
-// Takes one request from its words to its reply.
+// Takes one request from its arguments to its reply, on the node that received it (steps 2 to 8 of
+// the route in node/search/commands/search.h).
 //
-// If this node has all slots of the database, one pass serves them. Otherwise rounds ask the
-// shards: one for the statistics if text scores need them, and one for the results. The request
-// starts over if its index is altered. Engine thread only.
+// The coordinator first gathers results, and then merges them. If this node may serve all slots of
+// the database, one local ShardPass gathers the only result. Otherwise it runs *rounds*, each of
+// which has every slot served once by some node:
+//
+//   - a query has a round for its results, after one for the statistics if text scores need them;
+//   - FT.DROPINDEX DD has a round that only checks the shards, and then one that deletes.
+//
+// Gathering starts over if the index is altered. Engine thread only.
 #ifndef SLOTMESH_NODE_SEARCH_CLUSTER_COORDINATOR_H_
 #define SLOTMESH_NODE_SEARCH_CLUSTER_COORDINATOR_H_
 
@@ -16,8 +22,8 @@
 #include "absl/status/status.h"
 #include "node/resp/output_buffer.h"
 #include "node/resp/reply.h"
+#include "node/search/cluster/call_router.h"
 #include "node/search/cluster/shard_pass.h"
-#include "node/search/cluster/switchboard.h"
 #include "node/search/execution/merger.h"
 
 namespace slotmesh::node::search {
@@ -28,24 +34,24 @@ absl::Status NoSuchIndex(std::string_view name);
 class Coordinator {
  public:
   static constexpr int64_t kTimeoutMillisMax = 600'000;
-  // For a request that cannot wait, and so stops all other clients.
+  // The limit in a transaction or script, where a request stalls all other clients.
   static constexpr int64_t kUnslicedMillisMax = 2000;
 
   struct Options {
     RequestKind kind = RequestKind::kSearch;
     bool deletes = false;  // Deletes all documents instead, and writes no reply.
-    bool synced = false;
+    bool synced = false;   // The client's write safety is `synced` (SAFETY 11).
     bool prefers_replicas = false;
     Protocol protocol = Protocol::kResp2;
   };
 
-  // `board` is null on a standalone node. `task` is woken when Run() can continue. It is null if
+  // `router` is null on a standalone node. `task` is woken when Run() can continue. It is null if
   // the request cannot wait. The words start with the index's name.
-  Coordinator(const Site& site, Switchboard* board, ScheduledTask* task,
+  Coordinator(const SearchContext& context, CallRouter* router, ScheduledTask* task,
               std::shared_ptr<LiveIndex> index, Args words, const Options& options);
 
-  // Returns true once the request has ended. Without a task it always does, so the budget should
-  // last until deadline_ns().
+  // Returns true once the request has ended. Without a task, the first call ends the request, so
+  // its budget should last until deadline_ns().
   bool Run(Budget& budget);
   int64_t deadline_ns() const { return deadline_ns_; }
   const absl::Status& status() const { return status_; }
@@ -54,27 +60,29 @@ class Coordinator {
 
  private:
   void Begin(Args words);
-  void FollowDefinition();
+  void RestartWithNewDefinition();
   void BeginFirstRound();
   void BeginRound(Purpose purpose);
+  // Returns false if it must pause. Otherwise `merger_` exists, unless the request has failed or
+  // deletes.
   bool Gather(Budget& budget);
   void EndPass();
   void EndRound();
   void BeginMerge(std::vector<ShardResult> results);
   void TimeOut();
 
-  const Site site_;
-  Switchboard* const board_;
+  const SearchContext context_;
+  CallRouter* const router_;
   ScheduledTask* const task_;
   const Options options_;
   std::shared_ptr<LiveIndex> index_;
-  const Assignment everything_;
-  Order order_;
+  const Assignment all_slots_;
+  QueryCall query_call_;
   Request request_;
   int64_t deadline_ns_ = 0;
   OutputBuffer output_;
   Reply reply_;
-  // At most one of these three exists.
+  // The current stage. At most one of these three exists.
   std::unique_ptr<ShardPass> pass_;
   std::unique_ptr<Round> round_;
   std::optional<Merger> merger_;

@@ -11,15 +11,18 @@
 namespace slotmesh::node::search {
 namespace {
 
-// False if an answer of the node is no longer worth waiting for.
-bool MayServe(const slots::NodeId& node, Share share, const ClusterPicture& picture) {
+// False if the node's answer is no longer worth waiting for.
+bool MayServe(const slots::NodeId& node, CallKind kind, const ClusterPicture& picture) {
   const slots::ShardInfo* shard = picture.map->ShardOf(node);
   if (shard == nullptr) return false;
-  if (share != Share::kCopied) return shard->primary == node;
+  // Only a takeover gives a primary's slots another server, so gossip's opinion does not matter.
+  if (kind != CallKind::kReplica) return shard->primary == node;
+  // The primary can answer in place of a replica, so a suspicion is enough to give up on one.
   const PeerHealth* peer = FindPeer(picture, node);
   return peer == nullptr || peer->state == gossip::State::kAlive;
 }
 
+// True if the node runs a version that ignores the frames of search. Protocol 0 means unknown.
 bool LacksSearch(const slots::NodeId& node, const ClusterPicture& picture) {
   const PeerHealth* peer = FindPeer(picture, node);
   return peer != nullptr && peer->protocol != 0 && peer->protocol < kExtensionTypesProtocol;
@@ -39,44 +42,53 @@ Coverage::Coverage(const slots::SlotSet& slots, const Options& options) : option
 
 std::vector<Coverage::Output> Coverage::Advance(int64_t now_ns, const ClusterPicture& picture) {
   std::vector<Output> outputs;
-  // New pieces have higher numbers, so the loop reaches them too.
-  for (auto at = pieces_.begin(); at != pieces_.end() && status_.ok();) {
-    auto& [call, piece] = *at;
-    if (piece.due_ns > now_ns) {
+  // New subqueries have higher numbers, so the loop reaches them too. One step therefore routes a
+  // subquery and calls its nodes.
+  for (auto at = subqueries_.begin(); at != subqueries_.end() && status_.ok();) {
+    auto& [call, subquery] = *at;
+    if (subquery.due_ns > now_ns) {
       ++at;
-    } else if (piece.state == Piece::State::kUnrouted) {
-      Route(piece, picture);
-      at = pieces_.erase(at);
-    } else if (!MayServe(piece.node, piece.assignment.share, picture)) {
-      if (piece.state == Piece::State::kCalled)
-        outputs.push_back({Output::Type::kCancel, call, piece.node});
-      Retry(now_ns, piece, piece.assignment.slots, "the slot has no working primary");
-      at = pieces_.erase(at);
-    } else if (LacksSearch(piece.node, picture)) {
-      status_ = absl::FailedPreconditionError(StrCat("The node ", NameOf(*picture.map, piece.node),
-                                                     " runs an older version without search"));
+    } else if (subquery.state == Subquery::State::kUnrouted) {
+      Route(subquery, picture);
+      at = subqueries_.erase(at);
+    } else if (!MayServe(subquery.node, subquery.assignment.kind, picture)) {
+      // The node has lost its role, and may never answer.
+      if (subquery.state == Subquery::State::kCalled)
+        outputs.push_back({Output::Type::kCancel, call, subquery.node});
+      Retry(now_ns, subquery, subquery.assignment.slots, "the slot has no working primary");
+      at = subqueries_.erase(at);
+    } else if (LacksSearch(subquery.node, picture)) {
+      // Retries would only end in a timeout, which would hide the cause.
+      status_ =
+          absl::FailedPreconditionError(StrCat("The node ", NameOf(*picture.map, subquery.node),
+                                               " runs an older version without search"));
     } else {
-      piece.due_ns = now_ns + kProbeNanos;
-      if (std::exchange(piece.state, Piece::State::kCalled) == Piece::State::kCalled) {
-        outputs.push_back({Output::Type::kProbe, call, piece.node});
+      if (subquery.state == Subquery::State::kRouted) {
+        outputs.push_back({Output::Type::kCall, call, subquery.node, subquery.assignment});
+        subquery.state = Subquery::State::kCalled;
       } else {
-        outputs.push_back({Output::Type::kCall, call, piece.node, piece.assignment});
+        outputs.push_back({Output::Type::kProbe, call, subquery.node});
       }
+      subquery.due_ns = now_ns + kProbeNanos;
+      ++at;
     }
   }
   return outputs;
 }
 
-void Coverage::Route(const Piece& piece, const ClusterPicture& picture) {
+void Coverage::Route(const Subquery& subquery, const ClusterPicture& picture) {
   const slots::SlotMap& map = *picture.map;
   const auto add = [&](const slots::NodeId& node, Assignment assignment) {
-    Add({.state = Piece::State::kRouted,
+    Add({.state = Subquery::State::kRouted,
          .assignment = std::move(assignment),
          .node = node,
-         .pause_ns = piece.pause_ns,
-         .obstacle = piece.obstacle});
+         .backoff_ns = subquery.backoff_ns,
+         .wait_reason = subquery.wait_reason});
   };
-  slots::SlotSet left = piece.assignment.slots;
+  slots::SlotSet left = subquery.assignment.slots;
+
+  // A slot that moves key by key has keys on two primaries. Its source is called first, because
+  // keys travel only towards the target. Slots with the same source and target share a call.
   std::map<std::pair<slots::NodeId, slots::NodeId>, slots::SlotSet> moving;
   for (const ledger::OpenedSlot& open : picture.decided->opened) {
     const slots::ShardInfo* owner = map.Owner(open.slot);
@@ -84,126 +96,142 @@ void Coverage::Route(const Piece& piece, const ClusterPicture& picture) {
     moving[{owner->primary, TargetOf(map, open)}].Add(open.slot);
     left.Remove(open.slot);
   }
-  for (const auto& [sides, slots] : moving)
-    add(sides.first, {Share::kLeaving, slots, sides.second});
+  for (const auto& [sides, slots] : moving) {
+    const auto& [source, target] = sides;
+    add(source, {.kind = CallKind::kMoveSource, .slots = slots, .peer = target});
+  }
 
+  // Each shard gets one call for all its other slots.
   while (const std::optional<slots::Slot> slot = left.First()) {
     const slots::ShardInfo* owner = map.Owner(*slot);
     if (owner == nullptr) {
       status_ = WireStatus(errors::kSlotNotServed);
       return;
     }
-    const bool tries_copy = options_.prefers_replicas && piece.pause_ns == 0;
-    const slots::NodeId node = tries_copy ? ChooseCopy(*owner, picture) : owner->primary;
-    add(node, {node == owner->primary ? Share::kOwned : Share::kCopied, left & owner->slots,
-               owner->primary});
+    // Only the first attempt goes to a replica, so one that lags cannot hold up the query.
+    const bool tries_replica = options_.prefers_replicas && subquery.backoff_ns == 0;
+    const slots::NodeId node = tries_replica ? ChooseReplica(*owner, picture) : owner->primary;
+    const CallKind kind = node == owner->primary ? CallKind::kOwned : CallKind::kReplica;
+    add(node, {.kind = kind, .slots = left & owner->slots, .peer = owner->primary});
     left -= owner->slots;
   }
 }
 
-slots::NodeId Coverage::ChooseCopy(const slots::ShardInfo& shard,
-                                   const ClusterPicture& picture) const {
+slots::NodeId Coverage::ChooseReplica(const slots::ShardInfo& shard,
+                                      const ClusterPicture& picture) const {
+  // This node's own copy saves sending the result.
   if (picture.map->ShardOf(options_.self) == &shard) return options_.self;
   for (size_t i = 0; i < shard.replicas.size(); ++i) {
-    const slots::NodeId& node = shard.replicas[(options_.spread + i) % shard.replicas.size()];
-    if (MayServe(node, Share::kCopied, picture) && !LacksSearch(node, picture)) return node;
+    const slots::NodeId& node =
+        shard.replicas[(options_.replica_choice + i) % shard.replicas.size()];
+    if (MayServe(node, CallKind::kReplica, picture) && !LacksSearch(node, picture)) return node;
   }
   return shard.primary;
 }
 
 void Coverage::OnPart(uint64_t call, std::string bytes) {
-  const auto found = pieces_.find(call);
-  if (found == pieces_.end() || found->second.state != Piece::State::kCalled || done()) return;
+  const auto found = subqueries_.find(call);
+  if (found == subqueries_.end() || found->second.state != Subquery::State::kCalled || done())
+    return;
   held_bytes_ += bytes.size();
-  found->second.arriving.parts.push_back(std::move(bytes));
+  found->second.received.parts.push_back(std::move(bytes));
   if (held_bytes_ <= options_.held_bytes_max) return;
   status_ = absl::ResourceExhaustedError(
       StrCat("The shards' results exceed ", options_.held_bytes_max, " bytes"));
 }
 
 void Coverage::OnAnswer(int64_t now_ns, uint64_t call, AnswerFrame frame) {
-  const auto found = pieces_.find(call);
-  if (found == pieces_.end() || found->second.state != Piece::State::kCalled) return;
-  Piece piece = std::move(pieces_.extract(found).mapped());
-  const slots::SlotSet& asked = piece.assignment.slots;
+  const auto found = subqueries_.find(call);
+  if (found == subqueries_.end() || found->second.state != Subquery::State::kCalled) return;
+  Subquery subquery = std::move(subqueries_.extract(found).mapped());
+  const slots::SlotSet& asked = subquery.assignment.slots;
   Answer& answer = frame.answer;
   switch (answer.outcome) {
     case CallOutcome::kServed:
-      if (frame.part_count != piece.arriving.parts.size() || answer.served.empty() ||
+      // A part was lost, or the answer does not fit the call.
+      if (frame.part_count != subquery.received.parts.size() || answer.served.empty() ||
           !asked.ContainsAll(answer.served)) {
-        return Retry(now_ns, piece, asked, "its answer was incomplete");
+        return Retry(now_ns, subquery, asked, "its answer was incomplete");
       }
-      return Accept(now_ns, std::move(piece), std::move(answer));
+      return Accept(now_ns, std::move(subquery), std::move(answer));
     case CallOutcome::kRefused:
-      return Retry(now_ns, piece, asked, answer.reason);
+      return Retry(now_ns, subquery, asked, answer.reason);
     case CallOutcome::kInterrupted: {
-      const slots::SlotSet half = pieces_.size() < kHalvedPiecesMax ? UpperHalf(asked) : asked;
-      Retry(now_ns, piece, asked - half, answer.reason);
-      return Retry(now_ns, piece, half, answer.reason);
+      // Past the limit, `half` has all slots, and the first Retry() only discards the parts.
+      const bool splits = subqueries_.size() < kSplitSubqueriesMax;
+      const slots::SlotSet half = splits ? UpperHalf(asked) : asked;
+      Retry(now_ns, subquery, asked - half, answer.reason);
+      return Retry(now_ns, subquery, half, answer.reason);
     }
     case CallOutcome::kFailed:
       return status_.Update(WireStatus("-" + answer.reason));
   }
 }
 
-void Coverage::Accept(int64_t now_ns, Piece piece, Answer answer) {
-  const Assignment& asked = piece.assignment;
+void Coverage::Accept(int64_t now_ns, Subquery subquery, Answer answer) {
+  const Assignment& asked = subquery.assignment;
   slots::SlotSet unserved = asked.slots - answer.served;
-  if (asked.share == Share::kLeaving || asked.share == Share::kCopied) {
-    Add({.state = Piece::State::kRouted,
-         .assignment = {.share =
-                            asked.share == Share::kLeaving ? Share::kArrived : Share::kConfirmed,
+  if (asked.kind == CallKind::kMoveSource || asked.kind == CallKind::kReplica) {
+    // SAFETY 58: this result counts only if the peer answers a second call for the same slots.
+    const CallKind second =
+        asked.kind == CallKind::kMoveSource ? CallKind::kMoveTarget : CallKind::kConfirmReplica;
+    Add({.state = Subquery::State::kRouted,
+         .assignment = {.kind = second,
                         .slots = answer.served,
                         .excluded_keys = std::move(answer.keys),
-                        .first_half = answer.moment},
+                        .first_version = answer.version},
          .node = asked.peer,
-         .pause_ns = piece.pause_ns,
-         .first_half = std::exchange(piece.arriving, {})});
-  } else if (asked.share == Share::kOwned || unserved.empty()) {
-    for (ShardResult* result : {&piece.first_half, &piece.arriving}) {
+         .backoff_ns = subquery.backoff_ns,
+         .first_result = std::exchange(subquery.received, {})});
+  } else if (asked.kind == CallKind::kOwned || unserved.empty()) {
+    // An owner's result covers exactly the slots that it has served, so a subset is usable.
+    for (ShardResult* result : {&subquery.first_result, &subquery.received}) {
       if (!result->parts.empty()) results_.push_back(std::exchange(*result, {}));
     }
   } else {
-    unserved = asked.slots;  // The first half cannot be divided by slots.
+    // A second call has served only some slots. The first call's result cannot be divided by slots,
+    // so both results are discarded.
+    unserved = asked.slots;
   }
-  if (!unserved.empty()) Retry(now_ns, piece, unserved, "the slot is moving");
+  if (!unserved.empty()) Retry(now_ns, subquery, unserved, "the slot is moving");
 }
 
-void Coverage::Retry(int64_t now_ns, Piece& piece, const slots::SlotSet& slots,
-                     std::string obstacle) {
-  for (ShardResult* result : {&piece.first_half, &piece.arriving}) {
+void Coverage::Retry(int64_t now_ns, Subquery& subquery, const slots::SlotSet& slots,
+                     std::string wait_reason) {
+  for (ShardResult* result : {&subquery.first_result, &subquery.received}) {
     for (const std::string& part : std::exchange(result->parts, {})) held_bytes_ -= part.size();
   }
   if (slots.empty()) return;
-  const int64_t pause_ns = std::clamp(2 * piece.pause_ns, kRetryNanosMin, kRetryNanosMax);
+  const int64_t backoff_ns =
+      std::clamp(2 * subquery.backoff_ns, kBackoffNanosMin, kBackoffNanosMax);
   Add({.assignment = {.slots = slots},
-       .node = piece.node,
-       .due_ns = now_ns + pause_ns,
-       .pause_ns = pause_ns,
-       .obstacle = std::move(obstacle)});
+       .node = subquery.node,
+       .due_ns = now_ns + backoff_ns,
+       .backoff_ns = backoff_ns,
+       .wait_reason = std::move(wait_reason)});
 }
 
 std::vector<Coverage::Output> Coverage::Abandon() {
   std::vector<Output> outputs;
-  for (const auto& [call, piece] : std::exchange(pieces_, {})) {
-    if (piece.state == Piece::State::kCalled)
-      outputs.push_back({Output::Type::kCancel, call, piece.node});
+  for (const auto& [call, subquery] : std::exchange(subqueries_, {})) {
+    if (subquery.state == Subquery::State::kCalled)
+      outputs.push_back({Output::Type::kCancel, call, subquery.node});
   }
   return outputs;
 }
 
 int64_t Coverage::next_step_ns() const {
   int64_t next_ns = INT64_MAX;
-  for (const auto& [call, piece] : pieces_) next_ns = std::min(next_ns, piece.due_ns);
+  for (const auto& [call, subquery] : subqueries_) next_ns = std::min(next_ns, subquery.due_ns);
   return next_ns;
 }
 
-std::string Coverage::DescribeObstacle(const slots::SlotMap& map) const {
-  const Piece& piece = pieces_.begin()->second;
+std::string Coverage::DescribeWait(const slots::SlotMap& map) const {
+  const Subquery& subquery = subqueries_.begin()->second;
   const std::string node =
-      map.FindNode(piece.node) == nullptr ? "the owner" : NameOf(map, piece.node);
-  return StrCat(node, " has not served slot ", *piece.assignment.slots.First(), ", because ",
-                piece.obstacle);
+      map.FindNode(subquery.node) == nullptr ? "the owner" : NameOf(map, subquery.node);
+  return StrCat(node, " has not served slot ", *subquery.assignment.slots.First(), ", because ",
+                subquery.wait_reason);
 }
 
 }  // namespace slotmesh::node::search

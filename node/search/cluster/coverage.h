@@ -1,8 +1,17 @@
-// Collects answers until every slot has been served exactly once (SAFETY 57 and 58).
+// Decides which node is called for which slots, and collects the answers until every slot has been
+// served exactly once (SAFETY 57 and 58).
 //
-// Each slot is in one piece, or in one accepted result. A piece waits for its retry, or for one
-// call. An answer to any other call is ignored. The caller enforces the time limit. A step machine
-// with monotonic times.
+// Asking each primary for "its" documents would lose or double those of a slot that moves
+// meanwhile. Each call therefore names its slots, and each answer says which of them it has served.
+// The others are routed again with the current map.
+//
+// A *subquery* is a set of slots that goes to one node. Invariant: each slot is in exactly one
+// subquery, or in one accepted result. A subquery is unrouted during its backoff, then routed to a
+// node, and then called. Every call has a new number, so a late answer to an earlier one is
+// ignored.
+//
+// A step machine with monotonic times, which Round (call_router.h) drives. The caller enforces the
+// time limit.
 #ifndef SLOTMESH_NODE_SEARCH_CLUSTER_COVERAGE_H_
 #define SLOTMESH_NODE_SEARCH_CLUSTER_COVERAGE_H_
 
@@ -22,18 +31,20 @@ namespace slotmesh::node::search {
 
 class Coverage {
  public:
-  static constexpr int64_t kRetryNanosMin = 1'000'000;
-  static constexpr int64_t kRetryNanosMax = 64'000'000;
+  // The wait before a retry doubles from the first of these to the second.
+  static constexpr int64_t kBackoffNanosMin = 1'000'000;
+  static constexpr int64_t kBackoffNanosMax = 64'000'000;
+  // An unanswered call is probed at this interval, which detects a lost frame.
   static constexpr int64_t kProbeNanos = 250'000'000;
-  // An interrupted piece is halved up to this number of pieces. A smaller piece is more likely to
-  // finish between two moves.
-  static constexpr size_t kHalvedPiecesMax = 64;
+  // An interrupted subquery is split in two while there are fewer than this many. A smaller one is
+  // more likely to finish between two moves.
+  static constexpr size_t kSplitSubqueriesMax = 64;
 
   struct Options {
     slots::NodeId self;
     bool prefers_replicas = false;
-    uint64_t spread = 0;  // Chooses among the replicas of a shard.
-    size_t held_bytes_max = size_t{1} << 30;
+    uint64_t replica_choice = 0;              // Chooses among the replicas of a shard.
+    size_t held_bytes_max = size_t{1} << 30;  // Of all results. More fails the request.
   };
   struct Output {
     enum class Type : uint8_t { kCall, kProbe, kCancel };
@@ -53,37 +64,39 @@ class Coverage {
   // Cancels all calls.
   std::vector<Output> Abandon();
 
-  bool done() const { return pieces_.empty() || !status_.ok(); }
+  bool done() const { return subqueries_.empty() || !status_.ok(); }
   const absl::Status& status() const { return status_; }
   int64_t next_step_ns() const;
   // Says why a slot is not served yet. REQUIRES: !done().
-  std::string DescribeObstacle(const slots::SlotMap& map) const;
+  std::string DescribeWait(const slots::SlotMap& map) const;
   // REQUIRES: done(), and status() is OK.
   std::vector<ShardResult> TakeResults() { return std::move(results_); }
 
  private:
-  struct Piece {
+  struct Subquery {
     enum class State : uint8_t { kUnrouted, kRouted, kCalled };
 
     State state = State::kUnrouted;
     Assignment assignment = {};
-    slots::NodeId node = {};  // While it is unrouted, the one that was called last.
-    int64_t due_ns = 0;
-    int64_t pause_ns = 0;  // Before this attempt. 0 for the first.
-    std::string obstacle = "it has not answered";
-    ShardResult arriving = {};
-    ShardResult first_half = {};  // The answer to the first of two calls.
+    slots::NodeId node = {};  // While unrouted, the node that was called last.
+    int64_t due_ns = 0;       // The end of the backoff, or the time of the next probe.
+    int64_t backoff_ns = 0;   // The wait before this attempt. 0 for the first attempt.
+    std::string wait_reason = "it has not answered";  // For the error after a timeout.
+    ShardResult received = {};                        // The parts of this call so far.
+    ShardResult first_result = {};  // In the second of two calls (CallKind), that of the first.
   };
 
-  void Add(Piece piece) { pieces_.emplace(++last_call_, std::move(piece)); }
-  void Route(const Piece& piece, const ClusterPicture& picture);
-  slots::NodeId ChooseCopy(const slots::ShardInfo& shard, const ClusterPicture& picture) const;
-  void Accept(int64_t now_ns, Piece piece, Answer answer);
-  // Discards what the piece has received, and retries these of its slots.
-  void Retry(int64_t now_ns, Piece& piece, const slots::SlotSet& slots, std::string obstacle);
+  void Add(Subquery subquery) { subqueries_.emplace(++last_call_, std::move(subquery)); }
+  // Adds a routed subquery for each node that must serve some of the unrouted one's slots.
+  void Route(const Subquery& subquery, const ClusterPicture& picture);
+  slots::NodeId ChooseReplica(const slots::ShardInfo& shard, const ClusterPicture& picture) const;
+  void Accept(int64_t now_ns, Subquery subquery, Answer answer);
+  // Discards what the subquery has received, and adds an unrouted one for `slots`.
+  void Retry(int64_t now_ns, Subquery& subquery, const slots::SlotSet& slots,
+             std::string wait_reason);
 
   const Options options_;
-  std::map<uint64_t, Piece> pieces_;  // By the number of the call.
+  std::map<uint64_t, Subquery> subqueries_;  // By the number of the call.
   uint64_t last_call_ = 0;
   std::vector<ShardResult> results_;
   size_t held_bytes_ = 0;

@@ -11,11 +11,13 @@ namespace {
 using slots::Reader;
 using slots::Writer;
 
+// Each pair of overloads lets one Fields() function both write and read a frame.
 void Blob(Writer& out, const std::string& text) { out.PutBlob(text); }
 void Blob(Reader& in, std::string& text) { text = in.GetBlob(in.left()); }
 
 void Blobs(Writer& out, const std::vector<std::string>& texts) { out(texts); }
 void Blobs(Reader& in, std::vector<std::string>& texts) {
+  // The count comes from a peer, so the list grows only with the texts that are really there.
   for (uint64_t left = in.GetVarint(); left > 0 && in.ok(); --left) Blob(in, texts.emplace_back());
 }
 
@@ -33,24 +35,24 @@ void Choice(Reader& in, Enum& value, Enum last) {
 }  // namespace
 
 template <typename Archive>
-void Fields(Archive& a, Moment& moment) {
-  a(moment.map_sequence, moment.replication_offset);
+void Fields(Archive& a, IndexVersion& version) {
+  a(version.map_sequence, version.replication_offset);
 }
 
 template <typename Archive>
 void Fields(Archive& a, CallFrame& frame) {
-  Order& order = frame.order;
-  Choice(a, order.purpose, Purpose::kDeletion);
-  Choice(a, order.kind, RequestKind::kInfo);
-  a(order.database, order.default_dialect, order.synced, order.digest);
-  Blobs(a, order.words);
-  Blob(a, order.statistics);
+  QueryCall& query_call = frame.query_call;
+  Choice(a, query_call.purpose, Purpose::kDeletion);
+  Choice(a, query_call.kind, RequestKind::kInfo);
+  a(query_call.database, query_call.default_dialect, query_call.synced, query_call.digest);
+  Blobs(a, query_call.words);
+  Blob(a, query_call.statistics);
   Assignment& assignment = frame.assignment;
-  Choice(a, assignment.share, Share::kConfirmed);
-  a(assignment.slots, assignment.peer, assignment.first_half, frame.timeout_ms);
+  Choice(a, assignment.kind, CallKind::kConfirmReplica);
+  a(assignment.slots, assignment.peer, assignment.first_version, frame.timeout_ms);
   Blobs(a, assignment.excluded_keys);
   if constexpr (Archive::kReading) {
-    if (order.words.empty()) a.Fail("no index is named");
+    if (query_call.words.empty()) a.Fail("no index is named");
   }
 }
 
@@ -70,12 +72,13 @@ template <typename Archive>
 void Fields(Archive& a, AnswerFrame& frame) {
   Choice(a, frame.answer.outcome, CallOutcome::kFailed);
   Blob(a, frame.answer.reason);
-  a(frame.answer.served, frame.answer.moment, frame.part_count);
+  a(frame.answer.served, frame.answer.version, frame.part_count);
   Blobs(a, frame.answer.keys);
 }
 
 namespace {
 
+// Reads the alternative of Frame::Body at the position `type`.
 template <size_t kType = 0>
 void ReadBody(Reader& in, size_t type, Frame::Body& body) {
   if constexpr (kType == std::variant_size_v<Frame::Body>) {

@@ -1,5 +1,8 @@
 // The calls of a query's coordinator, the shards' answers, and their frames. Plain values.
 //
+// The coordinator sends a CallFrame. The shard replies with its result in PartFrames, and then with
+// an AnswerFrame. Meanwhile the coordinator may probe or cancel the call.
+//
 // A frame is PubSubTag::kSearch, the position of its type in Frame::Body, the CallId, and the
 // body's fields as in slots/encoding.h. Texts and lists may have any length.
 #ifndef SLOTMESH_NODE_SEARCH_CLUSTER_MESSAGES_H_
@@ -19,58 +22,68 @@
 
 namespace slotmesh::node::search {
 
-// The numbers of these enums are sent between nodes.
+// The numbers of the following three enums are sent between nodes.
+
+// What a round asks of the shards.
 enum class Purpose : uint8_t { kResults = 0, kStatistics = 1, kDeletion = 2 };
 
-// A call for kLeaving or kCopied counts only together with a second call, which goes to its peer.
-enum class Share : uint8_t {
-  kOwned = 0,      // Slots that have all their keys on this primary.
-  kLeaving = 1,    // The source's keys of slots that move key by key.
-  kArrived = 2,    // The target's keys of those slots, without the ones that the source has served.
-  kCopied = 3,     // A replica's copy of slots.
-  kConfirmed = 4,  // No keys. The primary confirms that no move has affected that copy.
+// The role in which a node is called. The answer to kMoveSource or kReplica counts only together
+// with a second call, which goes to Assignment::peer (SAFETY 58).
+enum class CallKind : uint8_t {
+  // A primary serves slots that have all their keys on it.
+  kOwned = 0,
+  // The source of a key-by-key move serves the keys that it still has, and lists them.
+  kMoveSource = 1,
+  // The target of that move then serves its keys, without the listed ones.
+  kMoveTarget = 2,
+  // A replica serves its copy of the slots.
+  kReplica = 3,
+  // Its primary then confirms that no move has affected that copy, and reads no keys.
+  kConfirmReplica = 4,
 };
 
 enum class CallOutcome : uint8_t {
   kServed = 0,
   kRefused = 1,      // A later call may succeed.
   kInterrupted = 2,  // A document moved away while the shard read it.
-  kFailed = 3,
+  kFailed = 3,       // The whole request fails with the shard's error.
 };
 
-// What all calls of a round have in common.
-struct Order {
+// The query as the shards get it, which is the same in all calls of a round. Each shard parses the
+// words itself, so a Request needs no encoding.
+struct QueryCall {
   Purpose purpose = Purpose::kResults;
   RequestKind kind = RequestKind::kSearch;
   uint32_t database = 0;
-  uint8_t default_dialect = 1;
+  uint8_t default_dialect = 1;  // The coordinator's, because a shard's directive may differ.
   bool synced = false;
-  uint64_t digest = 0;                  // Of the definition.
+  uint64_t digest = 0;                  // LiveIndex::digest(). Equal definitions parse alike.
   std::vector<std::string> words = {};  // From the index's name on. Never empty in a frame.
   std::string statistics = {};          // The encoded sum of an earlier round, or empty.
 };
 
-// When a node has frozen its index.
-struct Moment {
+// The state of a node's map and data when it froze its index for a call.
+struct IndexVersion {
   uint64_t map_sequence = 0;
   uint64_t replication_offset = 0;
 };
 
+// The part of a call that differs between the called nodes.
 struct Assignment {
-  Share share = Share::kOwned;
+  CallKind kind = CallKind::kOwned;
   slots::SlotSet slots = {};
-  slots::NodeId peer = {};                      // For kLeaving and kCopied.
-  std::vector<std::string> excluded_keys = {};  // For kArrived.
-  Moment first_half = {};                       // For kArrived and kConfirmed.
+  slots::NodeId peer = {};  // Gets the second call after kMoveSource or kReplica.
+  std::vector<std::string> excluded_keys = {};  // For kMoveTarget: the source's Answer::keys.
+  IndexVersion first_version = {};              // In a second call: Answer::version of the first.
 };
 
 struct Answer {
   CallOutcome outcome = CallOutcome::kServed;
-  std::string reason = {};  // A clause, or with kFailed the whole error.
-  slots::SlotSet served = {};
-  std::vector<std::string> keys = {};  // For kLeaving: all documents of the served slots.
-  Moment moment = {};
-  std::vector<std::string> parts = {};  // They travel ahead, as PartFrames.
+  std::string reason = {};  // Follows "because" in an error. With kFailed, it is the whole error.
+  slots::SlotSet served = {};          // A subset of the assignment's slots.
+  std::vector<std::string> keys = {};  // For kMoveSource: all documents of the served slots.
+  IndexVersion version = {};
+  std::vector<std::string> parts = {};  // Of the ShardResult. PartFrames carry them.
 };
 
 struct CallId {
@@ -81,11 +94,12 @@ struct CallId {
 };
 
 struct CallFrame {
-  Order order;
+  QueryCall query_call;
   Assignment assignment;
   uint32_t timeout_ms = 0;
 };
-// Frames can be lost. A shard that does not know the probed call refuses it.
+// Asks whether the call is still running, and lets it send its next window of parts. A shard that
+// does not know the call refuses it, which tells the coordinator that a frame was lost.
 struct ProbeFrame {};
 struct CancelFrame {};
 struct PartFrame {
@@ -94,7 +108,7 @@ struct PartFrame {
 };
 struct AnswerFrame {
   Answer answer;
-  uint64_t part_count = 0;
+  uint64_t part_count = 0;  // Reveals a lost PartFrame.
 };
 
 struct Frame {
@@ -105,7 +119,7 @@ struct Frame {
 };
 
 std::string EncodeFrame(const Frame& frame);
-// Any bytes are safe.
+// Returns nothing for malformed bytes.
 std::optional<Frame> DecodeFrame(std::string_view bytes);
 
 }  // namespace slotmesh::node::search

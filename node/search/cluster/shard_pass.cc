@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/engine/request_filter.h"
+#include "node/engine/too_few_copies.h"
 #include "node/resp/errors.h"
-#include "node/search/local/deletion.h"
 
 namespace slotmesh::node::search {
 namespace {
@@ -12,11 +13,52 @@ namespace {
 constexpr char kNotServing[] = "it lacks the slot or its lease";
 constexpr char kKeysMoved[] = "its keys were moving";
 
+// The deletions of FT.DROPINDEX DD run outside a command, so the next two functions repeat what the
+// dispatcher does for a write.
+
+// The error that a write would get on this node now, or empty.
+std::string_view ErrorForDeletions(const Engine& engine, bool synced) {
+  if (engine.replication.is_replica) return errors::kReadOnly;
+  if (TooFewReplicas(engine)) return errors::kNoReplicas;
+  if (synced && !engine.role->EnoughInSync()) return errors::kNotEnoughInSync;
+  return engine.disk_refusal;
+}
+
+// Removes and journals the key like UNLINK. Returns false if that must wait for a pause or for
+// MIGRATE. REQUIRES: ShardRole::MayChange() of its slot.
+bool DeleteDocument(Engine& engine, int database, const Definition& definition,
+                    const HashedKey& key) {
+  if (engine.pause.Holds(Flag::kWrite, engine.now_ms) || engine.held_keys.Contains(key.bytes))
+    return false;
+  Database& keys = engine.keyspace.database(database);
+  const Entry* entry = keys.FindRaw(key);
+  // Since it was listed, the key may have been deleted or given a type that is not indexed.
+  if (entry == nullptr || entry->type_name() != (definition.on_json ? "ReJSON-RL" : "hash"))
+    return true;
+  const JournalScope unit(engine.journal);
+  if (!keys.Delete(key, engine.now_ms, /*lazy=*/true)) return true;
+  ++engine.stats.keyspace_changes;
+  if (engine.journal.active()) {
+    const std::string_view words[] = {"UNLINK", key.bytes};
+    engine.journal.Append({.database = database,
+                           .slot = engine.keyspace.cluster() ? key.slot : kNoSlot,
+                           .origin = Origin::kClient,
+                           .argv = words});
+  }
+  engine.notifier.Notify(kNotifyGeneric, "del", key.bytes, database);
+  // The notification may have deferred work to the end of the outermost unit, which may be this.
+  UnitEnd* const unit_end = engine.unit_end;
+  if (engine.journal.depth() == 1 && unit_end != nullptr && unit_end->pending()) unit_end->Run();
+  return true;
+}
+
 }  // namespace
 
 bool ShardPass::Run(Budget& budget) {
   while (phase_ != Phase::kDone) {
     if (RunPhase(budget)) continue;
+    // A pass that has only run out of time asks for the next slice. OnAdmitted() wakes a waiting
+    // one, and RetrySoon() has set an alarm for any other.
     if (in_.task != nullptr && budget.ended() && phase_ != Phase::kWaiting) in_.task->Wake();
     return false;
   }
@@ -33,7 +75,7 @@ bool ShardPass::RunPhase(Budget& budget) {
       return Read(budget);
     case Phase::kDeleting:
       return DeleteKeys(budget);
-    case Phase::kSecuring:
+    case Phase::kAwaitingReplicas:
       return AwaitReplicas();
     case Phase::kWaiting:
     case Phase::kDone:
@@ -42,37 +84,46 @@ bool ShardPass::RunPhase(Budget& budget) {
   return false;
 }
 
-std::string_view ShardPass::DescribeObstacle() const {
-  if (phase_ == Phase::kSecuring) return "the replicas have not acknowledged the data";
+std::string_view ShardPass::DescribeWait() const {
+  if (phase_ == Phase::kAwaitingReplicas) return "the replicas have not acknowledged the data";
   if (phase_ != Phase::kWaiting) return "the query takes too long";
-  if (in_.index.follower().LacksMemory()) return "the index does not fit into maxmemory";
-  return in_.index.follower().is_scanning() ? "the index is still being built"
-                                            : "the index is busy";
+  if (in_.index.updater().LacksMemory()) return "the index does not fit into maxmemory";
+  return in_.index.updater().is_scanning() ? "the index is still being built" : "the index is busy";
 }
 
 bool ShardPass::Enter(Budget& budget) {
-  if (in_.index.is_dropped()) return End(CallOutcome::kRefused, "the index has changed");
-  if (in_.assignment.share == Share::kCopied && in_.index.follower().is_scanning()) {
-    return End(CallOutcome::kRefused, "the index is still being built");
+  if (in_.index.is_dropped()) return Abort(CallOutcome::kRefused, "the index has changed");
+  // A build can take long, and the coordinator can ask the primary instead.
+  if (in_.assignment.kind == CallKind::kReplica && in_.index.updater().is_scanning()) {
+    return Abort(CallOutcome::kRefused, "the index is still being built");
   }
   entered_ = true;
-  in_.task == nullptr ? in_.index.EnterFirst(*this, budget) : in_.index.Enter(*this, budget);
-  if (phase_ != Phase::kNew) return true;
-  if (in_.holdings.Servable(in_.assignment).empty()) return End(CallOutcome::kRefused, kNotServing);
+  if (in_.task == nullptr) {
+    in_.index.EnterPreempting(*this, budget);
+  } else {
+    in_.index.Enter(*this, budget);
+  }
+  if (phase_ != Phase::kNew) return true;  // OnAdmitted() has run already.
+  // A node that could serve nothing refuses now, so that the coordinator can look elsewhere.
+  if (in_.servable_slots.For(in_.assignment).empty())
+    return Abort(CallOutcome::kRefused, kNotServing);
   phase_ = Phase::kWaiting;
   return false;
 }
 
-// The index equals the keyspace only at this moment, so the slots must be chosen now.
+// The index is known to equal the keyspace only during this call, so the slots are chosen here. A
+// slot that arrives later has no documents in the frozen index.
 void ShardPass::OnAdmitted() {
-  answer_.served = in_.holdings.Servable(in_.assignment);
+  answer_.served = in_.servable_slots.For(in_.assignment);
   if (in_.is_only_pass && answer_.served != in_.assignment.slots) answer_.served.Clear();
-  answer_.moment = in_.holdings.Now();
+  answer_.version = in_.servable_slots.CurrentVersion();
   scope_ = {.slots = &answer_.served, .excluded_keys = in_.assignment.excluded_keys};
-  if (std::exchange(phase_, Phase::kListing) == Phase::kWaiting) in_.task->Wake();
+  if (phase_ == Phase::kWaiting) in_.task->Wake();
+  phase_ = Phase::kListing;
 }
 
-void ShardPass::OnDismissed() {
+// The index is about to change, so the pass starts over.
+void ShardPass::OnPreempted() {
   entered_ = false;
   Release();
   answer_ = {};
@@ -82,11 +133,13 @@ void ShardPass::OnDismissed() {
 
 bool ShardPass::ListKeys(Budget& budget) {
   constexpr int64_t kCopyNanos = 50;
-  if (answer_.served.empty()) return End(CallOutcome::kRefused, kNotServing);
-  const bool deletes = in_.order.purpose == Purpose::kDeletion;
-  if (deletes || in_.assignment.share == Share::kLeaving) {
-    if (!lister_) lister_.emplace(in_.index.follower().index(), all_documents_, scope_);
-    lister_has_matched_ = lister_has_matched_ || lister_->Match(budget);
+  if (answer_.served.empty()) return Abort(CallOutcome::kRefused, kNotServing);
+  const bool deletes = in_.query_call.purpose == Purpose::kDeletion;
+  // The target of a move excludes the listed keys. The list has all documents and not only the
+  // matches, because text statistics count every document.
+  if (deletes || in_.assignment.kind == CallKind::kMoveSource) {
+    if (!lister_) lister_.emplace(in_.index.updater().index(), all_documents_, scope_);
+    if (!lister_has_matched_) lister_has_matched_ = lister_->Match(budget);
     if (!lister_has_matched_) return false;
     answer_.keys.reserve(lister_->count());
     const auto add = [&](const Hit& hit) {
@@ -95,111 +148,122 @@ bool ShardPass::ListKeys(Budget& budget) {
     };
     if (!lister_->Visit(nullptr, budget, add)) return false;
   }
-  if (deletes) Release();
-  phase_ = deletes ? Phase::kDeleting : Phase::kReading;
+  if (deletes) {
+    Release();  // The list is all that a deletion needs, so the index can follow it.
+    phase_ = Phase::kDeleting;
+  } else {
+    phase_ = Phase::kReading;
+  }
   return true;
 }
 
 bool ShardPass::Read(Budget& budget) {
   if (!job_) {
     std::optional<TextStatistics> summed;
-    if (!in_.order.statistics.empty() && !AddStatistics(in_.order.statistics, &summed.emplace())) {
-      return End(CallOutcome::kFailed, "ERR The statistics of a search are malformed");
+    if (!in_.query_call.statistics.empty() &&
+        !AddStatistics(in_.query_call.statistics, &summed.emplace())) {
+      return Abort(CallOutcome::kFailed, "ERR The statistics of a search are malformed");
     }
-    job_.emplace(in_.request, in_.index.follower().index(), scope_, std::move(summed));
+    job_.emplace(in_.request, in_.index.updater().index(), scope_, std::move(summed));
     if (in_.is_only_pass) job_->AssumeOnlyShard();
   }
-  if (in_.order.purpose == Purpose::kStatistics) {
+  if (in_.query_call.purpose == Purpose::kStatistics) {
     if (!job_->CollectStatistics(budget)) return false;
     answer_.parts.push_back(EncodeStatistics(job_->statistics()));
-    return BeginSecuring();
+    return Finish();
   }
   const auto find = [&](std::string_view key) {
     return Find(HashKey(in_.engine.keyspace, key), budget);
   };
   const bool done = job_->Run(find, in_.engine.now_ms, budget);
-  if (HasLostKeys()) return End(CallOutcome::kInterrupted, kKeysMoved);
+  // The check follows every slice, because slots move only between slices.
+  if (HasLostKeys()) return Abort(CallOutcome::kInterrupted, kKeysMoved);
   if (!done) return false;
   absl::StatusOr<ShardResult> result = job_->TakeResult();
-  if (!result.ok()) return End(CallOutcome::kFailed, WireText(result.status()));
+  if (!result.ok()) return Abort(CallOutcome::kFailed, WireText(result.status()));
   answer_.parts = std::move(result->parts);
-  return BeginSecuring();
+  return Finish();
 }
 
 bool ShardPass::DeleteKeys(Budget& budget) {
   constexpr int64_t kDeletionNanos = 1000;
   Engine& engine = in_.engine;
-  const Follower& follower = in_.index.follower();
-  const slots::SlotSet servable = in_.holdings.Servable(in_.assignment);
-  if (servable.empty()) return End(CallOutcome::kRefused, kNotServing);
-  if (const std::string_view refusal = RefusalOfDeletions(engine, in_.order.synced);
+  const IndexUpdater& updater = in_.index.updater();
+  // The role and the slots can change between slices, so each slice checks them again.
+  const slots::SlotSet servable = in_.servable_slots.For(in_.assignment);
+  if (servable.empty()) return Abort(CallOutcome::kRefused, kNotServing);
+  if (const std::string_view refusal = ErrorForDeletions(engine, in_.query_call.synced);
       !refusal.empty()) {
-    return End(CallOutcome::kFailed, std::string(refusal));
+    return Abort(CallOutcome::kFailed, std::string(refusal));
   }
   std::vector<std::string>& keys = answer_.keys;
   while (!keys.empty()) {
     const HashedKey key = HashKey(engine.keyspace, keys.back());
-    const slots::Slot slot = follower.SlotOf(key);
+    const slots::Slot slot = updater.SlotOf(key);
     if (!servable.Contains(slot) || !engine.role->MayChange(slot)) {
-      return End(CallOutcome::kRefused, kKeysMoved);
+      return Abort(CallOutcome::kRefused, kKeysMoved);
     }
-    if (!DeleteDocument(engine, follower.database(), *follower.definition(), key)) return Poll();
+    if (!DeleteDocument(engine, updater.database(), *updater.definition(), key)) return RetrySoon();
     keys.pop_back();
     if (!budget.Spend(kDeletionNanos)) return false;
   }
-  return BeginSecuring();
+  return Finish();
 }
 
-bool ShardPass::BeginSecuring() {
+bool ShardPass::Finish() {
   Release();
   seen_offset_ = in_.engine.journal.data_offset();
-  // The dispatcher holds the reply of a command that has not waited.
-  const bool secures =
-      in_.order.synced && in_.task != nullptr && in_.assignment.share != Share::kCopied;
-  phase_ = secures ? Phase::kSecuring : Phase::kDone;
+  // Without a task, the pass runs within a command, whose reply the dispatcher holds. Only a
+  // primary can wait for its in-sync set.
+  const bool awaits_replicas =
+      in_.query_call.synced && in_.task != nullptr && in_.assignment.kind != CallKind::kReplica;
+  phase_ = awaits_replicas ? Phase::kAwaitingReplicas : Phase::kDone;
   return true;
 }
 
-// SAFETY 11.
+// A synced client must not see a write that the next failover could lose (SAFETY 11).
 bool ShardPass::AwaitReplicas() {
   ShardRole& role = *in_.engine.role;
-  if (!role.MayAcknowledge()) return End(CallOutcome::kRefused, kNotServing);
-  if (role.HoldsReply(seen_offset_) && !role.IsSafe(seen_offset_)) return Poll();
+  if (!role.MayAcknowledge()) return Abort(CallOutcome::kRefused, kNotServing);
+  if (role.HoldsReply(seen_offset_) && !role.IsSafe(seen_offset_)) return RetrySoon();
   phase_ = Phase::kDone;
   return true;
 }
 
 const Entry* ShardPass::Find(const HashedKey& key, Budget& budget) {
-  const Follower& follower = in_.index.follower();
-  const Entry* entry =
-      std::as_const(in_.engine.keyspace).database(follower.database()).FindRaw(key);
-  if (entry == nullptr) slots_of_missing_.push_back(follower.SlotOf(key));
+  const IndexUpdater& updater = in_.index.updater();
+  // FindRaw() leaves an expired key in place, so only a deleted or moved key counts as missing.
+  const Entry* entry = std::as_const(in_.engine.keyspace).database(updater.database()).FindRaw(key);
+  if (entry == nullptr) slots_of_missing_.push_back(updater.SlotOf(key));
   if (entry == nullptr || entry->IsExpired(in_.engine.now_ms)) return nullptr;
   return StillMatches(*entry, budget) ? entry : nullptr;
 }
 
-// A document that has changed since the freeze is tested again, in an index of its own.
+// The reply must not show contents that contradict the query. A document that has changed since the
+// freeze is therefore matched again, in a temporary index of its own.
 bool ShardPass::StillMatches(const Entry& entry, Budget& budget) const {
   constexpr int64_t kRecheckNanos = 20'000;
-  const Follower& follower = in_.index.follower();
+  const IndexUpdater& updater = in_.index.updater();
   const Query& query = in_.request.query;
   const UnixMillis now = in_.engine.now_ms;
-  if (query.filter.type == Clause::Type::kAll || follower.IsCurrent()) return true;
-  budget.Spend(kRecheckNanos / 4);
-  if (follower.index().Describes(entry, now)) return true;
+  if (query.filter.type == Clause::Type::kAll || updater.IsCurrent()) return true;
+  budget.Spend(kRecheckNanos / 4);  // Comparing fingerprints is cheaper than indexing.
+  if (updater.index().IsUpToDate(entry, now)) return true;
   budget.Spend(kRecheckNanos);
-  Index alone(follower.definition());
+  Index alone(updater.definition());
   alone.Update(entry.key(), /*slot=*/0, &entry, now, budget);
   const Scope everywhere;
   Matcher matcher(alone, query, everywhere);
+  // A row cannot pause, so this one document is matched even after the slice has ended.
   while (!matcher.Match(budget)) continue;
   return matcher.count() > 0;
 }
 
 bool ShardPass::HasLostKeys() {
   if (slots_of_missing_.empty()) return false;
-  if (in_.assignment.share == Share::kLeaving) return true;
-  const slots::SlotSet servable = in_.holdings.Servable(in_.assignment);
+  // MIGRATE may have sent the key to the target, which will exclude it because it was listed.
+  if (in_.assignment.kind == CallKind::kMoveSource) return true;
+  const slots::SlotSet servable = in_.servable_slots.For(in_.assignment);
   std::erase_if(slots_of_missing_, [&](slots::Slot slot) { return servable.Contains(slot); });
   return !slots_of_missing_.empty();
 }
@@ -208,16 +272,19 @@ void ShardPass::Release() {
   job_.reset();
   lister_.reset();
   lister_has_matched_ = false;
-  if (std::exchange(entered_, false)) in_.index.Leave(*this);
+  if (!entered_) return;
+  entered_ = false;
+  in_.index.Leave(*this);
 }
 
-bool ShardPass::Poll() const {
+// For waits whose end notifies no task: a pause, MIGRATE, and the replicas' acknowledgements.
+bool ShardPass::RetrySoon() const {
   constexpr int64_t kPollNanos = 500'000;
   if (in_.task != nullptr) in_.task->WakeAt(in_.task->now_ns() + kPollNanos);
   return false;
 }
 
-bool ShardPass::End(CallOutcome outcome, std::string reason) {
+bool ShardPass::Abort(CallOutcome outcome, std::string reason) {
   Release();
   answer_ = {.outcome = outcome, .reason = std::move(reason)};
   phase_ = Phase::kDone;

@@ -1,8 +1,12 @@
 // This node's work for one call: it freezes the index, decides which slots it serves, and runs the
-// request on them.
+// request on them (step 5 of the route in node/search/commands/search.h).
 //
-// Contents come from the keyspace in later slices. A missing key counts as deleted only if its slot
-// is still served here. Otherwise the pass is interrupted. Engine thread only.
+// The freeze stops only the index. Keys can still change or move away before a later slice loads
+// their contents. A changed document is therefore matched again. A missing key counts as deleted
+// only if its slot is still served here. Otherwise the pass reports an interruption, and the
+// coordinator retries the slots.
+//
+// Engine thread only.
 #ifndef SLOTMESH_NODE_SEARCH_CLUSTER_SHARD_PASS_H_
 #define SLOTMESH_NODE_SEARCH_CLUSTER_SHARD_PASS_H_
 
@@ -13,8 +17,8 @@
 #include <string_view>
 #include <vector>
 
-#include "node/search/cluster/holdings.h"
 #include "node/search/cluster/messages.h"
+#include "node/search/cluster/servable_slots.h"
 #include "node/search/execution/shard_job.h"
 #include "node/search/local/live_index.h"
 
@@ -25,14 +29,16 @@ class ShardPass final : private IndexReader {
   // The references must outlive the pass.
   struct Input {
     Engine& engine;
-    Holdings& holdings;
+    ServableSlots& servable_slots;
     LiveIndex& index;
-    const Order& order;
+    const QueryCall& query_call;
     const Request& request;
     const Assignment& assignment;
-    // Is woken when Run() can continue. Null if the caller runs the pass once, within a command.
+    // The task is woken when Run() can continue. Null if the caller runs the pass once, within a
+    // command.
     ScheduledTask* task = nullptr;
-    bool is_only_pass = false;  // It must serve all slots of the assignment, or none.
+    // No other result is merged with this one, so the pass serves all its slots or none.
+    bool is_only_pass = false;
   };
 
   explicit ShardPass(const Input& input) : in_(input) {}
@@ -44,13 +50,21 @@ class ShardPass final : private IndexReader {
   bool Run(Budget& budget);
   Answer& answer() { return answer_; }
   // Says why the pass is not done.
-  std::string_view DescribeObstacle() const;
+  std::string_view DescribeWait() const;
 
  private:
-  enum class Phase : uint8_t { kNew, kWaiting, kListing, kReading, kDeleting, kSecuring, kDone };
+  enum class Phase : uint8_t {
+    kNew,
+    kWaiting,   // For the LiveIndex to admit the pass.
+    kListing,   // Copies the documents' keys, for a deletion or the source of a move.
+    kReading,   // Runs the ShardJob.
+    kDeleting,  // Takes the place of kReading in a deletion.
+    kAwaitingReplicas,
+    kDone,
+  };
 
   void OnAdmitted() override;
-  void OnDismissed() override;
+  void OnPreempted() override;
 
   // Each returns false if the pass must pause.
   bool RunPhase(Budget& budget);
@@ -60,17 +74,22 @@ class ShardPass final : private IndexReader {
   bool DeleteKeys(Budget& budget);
   bool AwaitReplicas();
 
+  // Returns the entry of a match, or null if it is gone or no longer matches.
   const Entry* Find(const HashedKey& key, Budget& budget);
   bool StillMatches(const Entry& entry, Budget& budget) const;
+  // True if a key that Find() has missed may exist on another node.
   bool HasLostKeys();
+  // Unfreezes the index, and destroys the objects that borrow it.
   void Release();
-  bool BeginSecuring();
-  bool Poll() const;
-  bool End(CallOutcome outcome, std::string reason);
+
+  // A phase returns the result of one of these. RetrySoon() pauses, and the others continue.
+  bool Finish();
+  bool RetrySoon() const;
+  bool Abort(CallOutcome outcome, std::string reason);
 
   const Input in_;
   Phase phase_ = Phase::kNew;
-  bool entered_ = false;
+  bool entered_ = false;  // The LiveIndex has this pass as a reader, admitted or waiting.
   Answer answer_;
   Scope scope_;
   const Query all_documents_ = {};
@@ -78,7 +97,7 @@ class ShardPass final : private IndexReader {
   bool lister_has_matched_ = false;
   std::optional<ShardJob> job_;
   std::vector<slots::Slot> slots_of_missing_;  // Of the keys that this slice has not found.
-  uint64_t seen_offset_ = 0;
+  uint64_t seen_offset_ = 0;  // The answer depends on the writes up to this offset.
 };
 
 }  // namespace slotmesh::node::search

@@ -7,6 +7,7 @@
 
 #include "node/resp/errors.h"
 #include "node/search/cluster/shard_pass.h"
+#include "node/search/execution/evaluate.h"
 #include "node/search/parser/request_parser.h"
 #include "slots/base/time_units.h"
 
@@ -15,7 +16,7 @@ namespace slotmesh::node::search {
 class ShardService::Call final : private ScheduledTask {
  public:
   Call(ShardService& service, Key key, CallFrame frame)
-      : ScheduledTask(service.site_.scheduler, Lane::kQueries),
+      : ScheduledTask(service.context_.scheduler, Lane::kQueries),
         service_(service),
         key_(std::move(key)),
         frame_(std::move(frame)),
@@ -23,45 +24,65 @@ class ShardService::Call final : private ScheduledTask {
     Wake();
   }
 
+  // The coordinator has probed the call, so a further window of parts may be sent.
   void OpenWindow() {
-    if (std::exchange(window_bytes_, 0) >= kWindowBytes) Wake();
+    const bool was_full = window_bytes_ >= kWindowBytes;
+    window_bytes_ = 0;
+    if (was_full) Wake();
   }
 
  private:
   void Step(Budget& budget) override {
-    if (!answer_ && !pass_) answer_ = Begin();
-    if (!answer_ && pass_->Run(budget)) answer_ = std::move(pass_->answer());
-    if (!answer_ && now_ns() < deadline_ns_) return WakeAt(deadline_ns_);
-    if (!answer_) answer_ = Answer{CallOutcome::kRefused, std::string(pass_->DescribeObstacle())};
-    pass_.reset();
+    if (!answer_) answer_ = Compute(budget);
+    if (!answer_) return WakeAt(deadline_ns_);
+    pass_.reset();  // A pass that has timed out may still hold the index.
     if (!SendAnswer(budget) && now_ns() < deadline_ns_) return WakeAt(deadline_ns_);
+    // This destroys the call, so the key is passed as a copy.
     service_.calls_.erase(Key(key_));
   }
 
-  // Starts the pass, unless it returns the answer.
-  std::optional<Answer> Begin() {
-    const Site& site = service_.site_;
-    const Order& order = frame_.order;
-    if (frame_.assignment.share == Share::kConfirmed) {
-      return Answer{.served = site.holdings.Servable(frame_.assignment)};
+  // Returns nothing while the pass needs further slices and has time left.
+  std::optional<Answer> Compute(Budget& budget) {
+    if (!pass_) {
+      if (std::optional<Answer> immediate = Begin()) return immediate;
     }
-    index_ = site.indexes.Find(static_cast<int>(order.database), order.words.front());
-    if (index_ == nullptr || index_->digest() != order.digest) {
+    if (pass_->Run(budget)) return std::move(pass_->answer());
+    if (now_ns() < deadline_ns_) return std::nullopt;
+    // The coordinator puts this reason into its error about the timeout.
+    return Answer{CallOutcome::kRefused, std::string(pass_->DescribeWait())};
+  }
+
+  // Returns the answer of a call that needs no pass or cannot have one. Otherwise creates the pass.
+  std::optional<Answer> Begin() {
+    const SearchContext& context = service_.context_;
+    const QueryCall& query_call = frame_.query_call;
+    if (frame_.assignment.kind == CallKind::kConfirmReplica) {
+      return Answer{.served = context.servable_slots.For(frame_.assignment)};
+    }
+    index_ = context.indexes.Find(static_cast<int>(query_call.database), query_call.words.front());
+    // An edit of an index reaches the members at different times, so a retry may succeed.
+    if (index_ == nullptr || index_->digest() != query_call.digest) {
       return Answer{CallOutcome::kRefused,
                     "its built-in search lacks this definition of the index"};
     }
-    const std::vector<std::string_view> words(order.words.begin(), order.words.end());
+    // The coordinator has checked the limits of the directives, so none apply here.
+    const std::vector<std::string_view> words(query_call.words.begin(), query_call.words.end());
     absl::StatusOr<Request> request =
-        ParseRequest(order.kind, words, index_->follower().definition(),
-                     {.default_dialect = order.default_dialect});
+        ParseRequest(query_call.kind, words, index_->updater().definition(), &FindFunction,
+                     {.default_dialect = query_call.default_dialect});
     if (!request.ok()) return Answer{CallOutcome::kFailed, WireText(request.status())};
     request_ = *std::move(request);
-    pass_.emplace(ShardPass::Input{site.engine, site.holdings, *index_, order, request_,
-                                   frame_.assignment, this});
+    pass_.emplace(ShardPass::Input{.engine = context.engine,
+                                   .servable_slots = context.servable_slots,
+                                   .index = *index_,
+                                   .query_call = query_call,
+                                   .request = request_,
+                                   .assignment = frame_.assignment,
+                                   .task = this});
     return std::nullopt;
   }
 
-  // Returns false if parts are left. After a lost frame, the coordinator's probe ends its wait.
+  // Returns false if it must pause, for the window or for the next slice.
   bool SendAnswer(Budget& budget) {
     const auto send = [&](Frame::Body body) {
       return service_.send_(key_.first, {key_.second, std::move(body)});
@@ -71,7 +92,9 @@ class ShardService::Call final : private ScheduledTask {
       std::string& part = answer_->parts[sent_parts_++];
       budget.Spend(static_cast<int64_t>(part.size()));
       window_bytes_ += part.size();
-      if (!send(PartFrame{std::move(part), window_bytes_ >= kWindowBytes})) return true;
+      const bool ends_window = window_bytes_ >= kWindowBytes;
+      // After a lost part the call ends. The coordinator's next probe is refused, and it retries.
+      if (!send(PartFrame{std::move(part), ends_window})) return true;
       if (budget.ended()) {
         Wake();
         return false;
@@ -91,10 +114,11 @@ class ShardService::Call final : private ScheduledTask {
   std::optional<ShardPass> pass_;
   std::optional<Answer> answer_;
   size_t sent_parts_ = 0;
-  size_t window_bytes_ = 0;
+  size_t window_bytes_ = 0;  // Sent since the last probe.
 };
 
-ShardService::ShardService(const Site& site, Sender send) : site_(site), send_(std::move(send)) {}
+ShardService::ShardService(const SearchContext& context, Sender send)
+    : context_(context), send_(std::move(send)) {}
 
 ShardService::~ShardService() = default;
 

@@ -1,5 +1,8 @@
-// Serves the calls of coordinators, including this node's own. Each call is a task that runs a
-// ShardPass, and then sends the answer in parts. Engine thread only.
+// Serves the calls of coordinators, including this node's own (step 4 of the route in
+// node/search/commands/search.h).
+//
+// Each call is a task that runs a ShardPass, and then sends the result in parts. A call ends by its
+// own time limit, so it needs no cancellation from a coordinator that has died. Engine thread only.
 #ifndef SLOTMESH_NODE_SEARCH_CLUSTER_SHARD_SERVICE_H_
 #define SLOTMESH_NODE_SEARCH_CLUSTER_SHARD_SERVICE_H_
 
@@ -9,19 +12,19 @@
 #include <memory>
 #include <utility>
 
-#include "node/search/cluster/holdings.h"
 #include "node/search/cluster/messages.h"
+#include "node/search/cluster/servable_slots.h"
 #include "node/search/local/local_indexes.h"
 #include "node/search/local/scheduler.h"
 
 namespace slotmesh::node::search {
 
 // The objects of this node that queries work on. All are borrowed.
-struct Site {
+struct SearchContext {
   Engine& engine;
   Scheduler& scheduler;
   LocalIndexes& indexes;
-  Holdings& holdings;
+  ServableSlots& servable_slots;
 };
 
 class ShardService {
@@ -34,7 +37,7 @@ class ShardService {
   // Returns false if the frame is lost.
   using Sender = std::function<bool(const slots::NodeId& to, Frame frame)>;
 
-  ShardService(const Site& site, Sender send);
+  ShardService(const SearchContext& context, Sender send);
   ~ShardService();
 
   void OnCall(const slots::NodeId& from, CallId id, CallFrame frame);
@@ -47,7 +50,7 @@ class ShardService {
 
   void Refuse(const Key& key, const char* reason);
 
-  const Site site_;
+  const SearchContext context_;
   const Sender send_;
   std::map<Key, std::unique_ptr<Call>> calls_;
 };

@@ -108,7 +108,7 @@ class SearchWorld {
     for (const auto& from : members_) {
       auto& link = from->sent[member.self()];
       for (; !link.empty() && Below(4) != 0; link.pop_front())
-        member.node.family.board->OnFrame(from->self(), link.front());
+        member.node.family.router->OnFrame(from->self(), link.front());
     }
     for (int turns = Below(6); turns > 0; --turns) member.node.Turn();
     if (!member.acknowledged.empty() && !member.client->waits()) CheckReply(member);
@@ -310,7 +310,7 @@ TEST(SearchSimulation, ALargeAnswerWaitsForASlowCoordinator) {
     other.node.Call(StrCat("HSET ", KeyOf(0, key), " big ", std::string(kWindow / 4, 'x')));
   asked.node.Send(*asked.client, "FT.SEARCH i * LIMIT 0 1000");
   for (const std::string& frame : std::exchange(asked.sent[other.self()], {}))
-    other.node.family.board->OnFrame(asked.self(), frame);
+    other.node.family.router->OnFrame(asked.self(), frame);
   other.node.Settle();
   size_t in_flight = 0;
   for (const std::string& frame : other.sent[asked.self()]) in_flight += frame.size();

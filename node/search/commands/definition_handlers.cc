@@ -21,6 +21,7 @@ namespace {
 // Replies with an error unless the command may change the indexes with these names or aliases.
 bool MayEditOrReply(CommandContext& ctx, Args names) {
   const SearchFamily& family = ctx.family<SearchFamily>();
+  // In a cluster the client must wait until the other members have applied the edit.
   if (family.shared != nullptr && !ctx.may_block()) {
     ctx.reply().Error(
         "ERR In a cluster, a transaction, script, module or file cannot change indexes");
@@ -40,7 +41,8 @@ bool EditAndReply(Engine& engine, SharedChanges* shared, Client& client, const I
     const BlockedClients::Ticket ticket = engine.blocked.Block(client);
     shared->EditIndexes(client.database, edit, [&engine, ticket](const auto& outcome) {
       engine.blocked.Complete(ticket, [&](Client& waiter) {
-        outcome.ok() ? waiter.reply().Ok() : waiter.reply().Error(outcome.status());
+        if (!outcome.ok()) return waiter.reply().Error(outcome.status());
+        waiter.reply().Ok();
       });
     });
     return false;
@@ -62,15 +64,18 @@ void RunEdit(CommandContext& ctx, const IndexEdit& edit, Args effect) {
   ctx.Effect(effect, kNoSlot);
 }
 
-// The handler may have returned by now, and the node may have become a replica.
+// Drops the index once its documents are deleted. The handler may have returned by then, and the
+// node may have become a replica.
 void DropAfterDocuments(Engine& engine, SharedChanges* shared, Client& client,
                         const std::string& name) {
   const std::string_view effect[] = {"FT.DROPINDEX", name};
+  // The deletion has finished within the command, whose context can journal the drop.
   if (engine.running.client == &client)
     return RunEdit(*engine.running.context, DropIndex(name), effect);
   if (shared == nullptr && engine.replication.is_replica)
     return client.reply().Error(errors::kReadOnly);
   if (!EditAndReply(engine, shared, client, DropIndex(name))) return;
+  // No command is running, so the journal and the client's write offset are updated here.
   {
     const JournalScope unit(engine.journal);
     engine.journal.Append({.database = client.database, .origin = Origin::kClient, .argv = effect});
@@ -88,7 +93,9 @@ void RunDrop(CommandContext& ctx, Args args, std::string_view option, bool delet
   if (!MayEditOrReply(ctx, {args[1]})) return;
   const SearchFamily& family = ctx.family<SearchFamily>();
   const auto definition = family.catalog.Find(ctx.client().database, args[1]);
-  if (definition == nullptr || has_option == deletes_by_default)
+  const bool deletes_documents = has_option ? !deletes_by_default : deletes_by_default;
+  // For an unknown index, the edit gives the error.
+  if (definition == nullptr || !deletes_documents)
     return RunEdit(ctx, DropIndex(std::string(args[1])), {"FT.DROPINDEX", args[1]});
   // The index stays if the deletion fails, so that the client can repeat the command.
   DeleteDocuments(ctx, definition, [&engine = ctx.engine(), &family, definition](Client& client) {
@@ -116,7 +123,9 @@ void FtCreate(CommandContext& ctx, Args args) {
   const absl::StatusOr<Definition> definition = ParseDefinition(args.subspan(1));
   if (!definition.ok()) return ctx.reply().Error(definition.status());
   if (!MayEditOrReply(ctx, {}) || !MayUseIndexOrReply(ctx, *definition, AclAccess::kRead)) return;
+  // A file or a primary has already accepted the index, so only a client's command is refused.
   if (!IsReplayed(ctx.origin()) && !CanReadDocumentsOrReply(ctx, *definition)) return;
+  // The journal gets the stored form, whose meaning does not depend on a build's defaults.
   const std::vector<std::string> words = DefinitionWords(*definition);
   std::vector<std::string_view> effect = {"FT.CREATE"};
   effect.insert(effect.end(), words.begin(), words.end());
@@ -154,8 +163,12 @@ void FtList(CommandContext& ctx, Args /*args*/) {
   }
   ctx.reply().Set(names.size());
   for (const std::string_view name : names) {
-    const bool fits_line = name.find_first_of("\r\n") == std::string_view::npos;
-    fits_line ? ctx.reply().Simple(name) : ctx.reply().Bulk(name);
+    // A simple string cannot hold a line break.
+    if (name.find_first_of("\r\n") == std::string_view::npos) {
+      ctx.reply().Simple(name);
+    } else {
+      ctx.reply().Bulk(name);
+    }
   }
 }
 

@@ -7,44 +7,49 @@
 
 namespace slotmesh::node::search {
 
-class Queries::Waiting final : public ScheduledTask {
+// A query whose client may be blocked. It is the task that the Scheduler wakes for its Coordinator.
+class Queries::PendingQuery final : public ScheduledTask {
  public:
-  Waiting(Queries& queries, std::shared_ptr<LiveIndex> index, Args words,
-          const Coordinator::Options& options, Continuation then)
-      : ScheduledTask(queries.site_.scheduler, Lane::kQueries),
+  PendingQuery(Queries& queries, std::shared_ptr<LiveIndex> index, Args words,
+               const Coordinator::Options& options, Continuation then)
+      : ScheduledTask(queries.context_.scheduler, Lane::kQueries),
         queries_(queries),
-        coordinator_(queries.site_, queries.board_, this, std::move(index), words, options),
+        coordinator_(queries.context_, queries.router_, this, std::move(index), words, options),
         then_(std::move(then)) {}
-  ~Waiting() override {
+  ~PendingQuery() override {
     if (ticket_ != 0) blocked().Withdraw(ticket_);
   }
 
-  // Returns false if the client is blocked.
+  // Runs the first slice within the command. Returns false if it has blocked the client.
   bool Begin(CommandContext& ctx, Args args) {
     Client& client = ctx.client();
     bool done = false;
     const auto run = [&](Budget& budget) { done = coordinator_.Run(budget); };
-    if (!queries_.site_.scheduler.RunInline(run)) Wake();
+    // If other commands have used up this turn's inline time, the first slice waits in the lane.
+    if (!queries_.context_.scheduler.RunInline(run)) Wake();
     if (done) {
       queries_.Finish(client, coordinator_, then_);
-    } else {
-      ticket_ = blocked().Block(client, BlockedClients::kNoDeadline, /*on_timeout=*/nullptr,
-                                /*on_end=*/nullptr, /*on_gone=*/[this] { Wake(); });
-      command_ = &ctx.command();
-      args_ = OwnedArgs(args);
-      handler_micros_ = ElapsedMicros();
+      return true;
     }
-    return done;
+    // The coordinator enforces the time limit, so the block needs no deadline. A disconnect wakes
+    // the task, so that Step() frees the query and the index that it has frozen.
+    ticket_ = blocked().Block(client, BlockedClients::kNoDeadline, /*on_timeout=*/nullptr,
+                              /*on_end=*/nullptr, /*on_gone=*/[this] { Wake(); });
+    command_ = &ctx.command();
+    args_ = OwnedArgs(args);  // SLOWLOG needs them after the command's buffer is reused.
+    handler_micros_ = ElapsedMicros();
+    return false;
   }
 
  private:
-  BlockedClients& blocked() { return queries_.site_.engine.blocked; }
+  BlockedClients& blocked() { return queries_.context_.engine.blocked; }
   int64_t ElapsedMicros() const { return (now_ns() - begin_ns_) / kNanosPerMicro; }
 
   void Step(Budget& budget) override {
-    if (blocked().Contains(ticket_) && !coordinator_.Run(budget)) return;
+    const bool client_waits = blocked().Contains(ticket_);
+    if (client_waits && !coordinator_.Run(budget)) return;
     blocked().Complete(ticket_, [this](Client& client) { FinishBlocked(client); });
-    queries_.waiting_.erase(this);
+    queries_.waiting_.erase(this);  // Destroys this object.
   }
 
   // The recorded time includes the waits for other shards, where most of the work may happen.
@@ -74,8 +79,8 @@ class Queries::Waiting final : public ScheduledTask {
   int64_t handler_micros_ = 0;
 };
 
-Queries::Queries(const Site& site, Switchboard* board, CommandAccounting& accounting)
-    : site_(site), board_(board), accounting_(accounting) {}
+Queries::Queries(const SearchContext& context, CallRouter* router, CommandAccounting& accounting)
+    : context_(context), router_(router), accounting_(accounting) {}
 
 Queries::~Queries() = default;
 
@@ -84,15 +89,19 @@ void Queries::Run(CommandContext& ctx, std::shared_ptr<LiveIndex> index, Args ar
   ++counters_.begun;
   const Args words = args.subspan(1);
   if (!ctx.may_block()) {
-    Coordinator coordinator(site_, board_, /*task=*/nullptr, std::move(index), words, options);
-    site_.scheduler.RunUntil(coordinator.deadline_ns(),
-                             [&](Budget& budget) { coordinator.Run(budget); });
+    // A transaction, a script or a module needs the reply now, so the query gets one long slice.
+    Coordinator coordinator(context_, router_, /*task=*/nullptr, std::move(index), words, options);
+    context_.scheduler.RunUntil(coordinator.deadline_ns(),
+                                [&](Budget& budget) { coordinator.Run(budget); });
     return Finish(ctx.client(), coordinator, then);
   }
   if (waiting_.size() >= kWaitingMax)
     return ctx.reply().Error("TRYAGAIN Too many queries are waiting on this node");
-  auto query = std::make_unique<Waiting>(*this, std::move(index), words, options, std::move(then));
-  if (Waiting* const key = query.get(); !key->Begin(ctx, args)) waiting_[key] = std::move(query);
+  auto query =
+      std::make_unique<PendingQuery>(*this, std::move(index), words, options, std::move(then));
+  if (query->Begin(ctx, args)) return;
+  const PendingQuery* const key = query.get();
+  waiting_[key] = std::move(query);
 }
 
 void Queries::CancelAll() { waiting_.clear(); }
@@ -102,6 +111,7 @@ void Queries::Finish(Client& client, Coordinator& coordinator, const Continuatio
   if (!coordinator.status().ok()) return client.reply().Error(coordinator.status());
   if (then != nullptr) return then(client);
   OutputBuffer& output = coordinator.output();
+  // A reply in one piece is copied. A longer one hands over its buffers.
   const std::string_view first = output.contiguous();
   if (first.size() == output.size()) return client.output.Append(first);
   client.output.AppendBuffer(std::move(output));

@@ -1,7 +1,10 @@
-// The requests that this node coordinates for its clients.
+// Ties the queries that this node coordinates to the clients that sent them.
 //
-// A request that ends in its first slice replies within its command. Any other blocks its client,
-// and is cancelled if the client leaves. Engine thread only. Borrows the constructor's arguments.
+// A query may take many slices and wait for other nodes, but a handler must return at once. A query
+// that ends in its first slice replies within its command. Any other blocks its client, continues
+// as a task of the Scheduler, and is cancelled if the client disconnects.
+//
+// Engine thread only. Borrows the constructor's arguments.
 #ifndef SLOTMESH_NODE_SEARCH_COMMANDS_QUERIES_H_
 #define SLOTMESH_NODE_SEARCH_COMMANDS_QUERIES_H_
 
@@ -29,29 +32,29 @@ class Queries {
     uint64_t timed_out = 0;
   };
 
-  // `board` is null on a standalone node.
-  Queries(const Site& site, Switchboard* board, CommandAccounting& accounting);
+  // `router` is null on a standalone node.
+  Queries(const SearchContext& context, CallRouter* router, CommandAccounting& accounting);
   ~Queries();
 
   // `args[1]` is the index's name. REQUIRES: `then` is set exactly if the request deletes.
   void Run(CommandContext& ctx, std::shared_ptr<LiveIndex> index, Args args,
            const Coordinator::Options& options, Continuation then = nullptr);
 
-  // The clients get no reply.
+  // For the node's shutdown. The blocked clients get no reply.
   void CancelAll();
 
   size_t waiting() const { return waiting_.size(); }
   const Counters& counters() const { return counters_; }
 
  private:
-  class Waiting;
+  class PendingQuery;
 
   void Finish(Client& client, Coordinator& coordinator, const Continuation& then);
 
-  const Site site_;
-  Switchboard* const board_;
+  const SearchContext context_;
+  CallRouter* const router_;
   CommandAccounting& accounting_;
-  absl::flat_hash_map<const Waiting*, std::unique_ptr<Waiting>> waiting_;
+  absl::flat_hash_map<const PendingQuery*, std::unique_ptr<PendingQuery>> waiting_;
   Counters counters_;
 };
 

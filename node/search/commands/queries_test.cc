@@ -65,7 +65,7 @@ std::string ScanForOnes(SearchNode& node) {
   return reply;
 }
 
-TEST(FollowedIndex, EqualsAScanAfterAnyChanges) {
+TEST(UpdatedIndex, EqualsAScanAfterAnyChanges) {
   const sim::Seeds seeds = sim::Seeds::FromEnvironment(6);
   for (uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
     std::mt19937 random(seed);
@@ -202,18 +202,18 @@ TEST_F(QueriesTest, WaitingQueriesAreBoundedAndEndWithTheirClients) {
 }
 
 TEST_F(QueriesTest, EvictedDocumentsStopCountingAtOnce) {
-  const uint64_t before = node_.family.indexes.bytes().lasting;
+  const uint64_t before = node_.family.indexes.bytes().counted;
   Keyspace& keyspace = node_.engine.keyspace;
   for (int i = 0; i < 500; ++i)
     keyspace.database(0).Evict(HashKey(keyspace, StrCat("d", i)), false);
-  EXPECT_NEAR(node_.family.indexes.bytes().lasting, before * 0.5, before * 0.05);
+  EXPECT_NEAR(node_.family.indexes.bytes().counted, before * 0.5, before * 0.05);
   keyspace.index_records().Clear();
   node_.Settle();
-  EXPECT_EQ(node_.family.indexes.bytes().lasting, 0);
-  EXPECT_EQ(node_.family.indexes.bytes().transient, 0);
+  EXPECT_EQ(node_.family.indexes.bytes().counted, 0);
+  EXPECT_EQ(node_.family.indexes.bytes().uncounted, 0);
 }
 
-TEST(FollowedIndex, CountsForItsWholeDatabase) {
+TEST(UpdatedIndex, CountsForItsWholeDatabase) {
   SearchNode node(/*has_slots=*/true);
   const std::unique_ptr<Client> client = node.Connect();
   client->database = slots::kSlotCount;

@@ -20,22 +20,24 @@ std::shared_ptr<LiveIndex> OpenIndex(CommandContext& ctx, std::string_view name,
     ctx.reply().Error(NoSuchIndex(name));
     return nullptr;
   }
-  const Definition& definition = *index->follower().definition();
-  const bool usable =
-      MayUseIndexOrReply(ctx, definition, access) && CanReadDocumentsOrReply(ctx, definition);
-  return usable ? index : nullptr;
+  const Definition& definition = *index->updater().definition();
+  if (!MayUseIndexOrReply(ctx, definition, access)) return nullptr;
+  if (!CanReadDocumentsOrReply(ctx, definition)) return nullptr;
+  return index;
 }
 
+// Step 1 of the route in search.h.
 void RunRequest(CommandContext& ctx, Args args, RequestKind kind) {
   std::shared_ptr<LiveIndex> index = OpenIndex(ctx, args[1], AclAccess::kRead);
   if (index == nullptr) return;
   const Client& client = ctx.client();
-  ctx.family<SearchFamily>().queries.Run(
-      ctx, std::move(index), args,
-      {.kind = kind,
-       .synced = IsSynced(ctx.engine(), client),
-       .prefers_replicas = client.readonly && !client.single_port,
-       .protocol = ctx.reply().protocol()});
+  // READONLY is the client's consent to the older data of replicas.
+  const bool prefers_replicas = client.readonly && !client.single_port;
+  ctx.family<SearchFamily>().queries.Run(ctx, std::move(index), args,
+                                         {.kind = kind,
+                                          .synced = IsSynced(ctx.engine(), client),
+                                          .prefers_replicas = prefers_replicas,
+                                          .protocol = ctx.reply().protocol()});
 }
 
 }  // namespace
@@ -56,7 +58,7 @@ void DeleteDocuments(CommandContext& ctx, const std::shared_ptr<const Definition
   const std::string_view words[] = {"FT.INFO", definition->name};
   std::shared_ptr<LiveIndex> index = OpenIndex(ctx, definition->name, AclAccess::kWrite);
   if (index == nullptr) return;
-  // The request is that of FT.INFO, which has no further words.
+  // A deletion travels as an FT.INFO request, which like it has no argument but the index.
   ctx.family<SearchFamily>().queries.Run(
       ctx, std::move(index), words,
       {.kind = RequestKind::kInfo, .deletes = true, .synced = IsSynced(ctx.engine(), ctx.client())},

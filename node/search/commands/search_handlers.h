@@ -1,4 +1,5 @@
-// The handlers of the FT commands that read an index. Engine thread only.
+// The handlers of the FT commands that read an index. search.h describes the route of a query from
+// here to the shards and back. Engine thread only.
 #ifndef SLOTMESH_NODE_SEARCH_COMMANDS_SEARCH_HANDLERS_H_
 #define SLOTMESH_NODE_SEARCH_COMMANDS_SEARCH_HANDLERS_H_
 

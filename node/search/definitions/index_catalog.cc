@@ -17,7 +17,7 @@ std::vector<IndexCatalog::Listed> IndexCatalog::All() const {
   std::vector<Listed> all;
   for (const auto& [database, names] : databases_) {
     for (const auto& [name, definition] : names) {
-      if (name == definition->name) all.push_back({database, definition});
+      if (name == definition->name) all.push_back({database, definition});  // Skips aliases.
     }
   }
   return all;
@@ -26,8 +26,8 @@ std::vector<IndexCatalog::Listed> IndexCatalog::All() const {
 void IndexCatalog::SetOffered(bool offered) {
   databases_.clear();
   if (offered) {
-    records_.set_listener(std::bind_front(&IndexCatalog::Follow, this));
-    for (const auto& [database, indexes] : records_.all()) Follow(database, {});
+    records_.set_listener(std::bind_front(&IndexCatalog::OnRecordsChanged, this));
+    for (const auto& [database, indexes] : records_.all()) OnRecordsChanged(database, {});
   } else {
     records_.set_listener(nullptr);
     if (on_change_) on_change_();
@@ -42,11 +42,12 @@ std::shared_ptr<const Definition> IndexCatalog::Parse(const IndexRecord& record)
   return nullptr;
 }
 
-void IndexCatalog::Follow(int database, const DatabaseIndexes& before) {
+void IndexCatalog::OnRecordsChanged(int database, const DatabaseIndexes& before) {
   Names names;
   for (const auto& [name, record] : records_.In(database)) {
     const auto old = before.find(name);
     const bool same = old != before.end() && old->second.words == record.words;
+    // An unchanged definition keeps its address, so that its index is not built again.
     const std::shared_ptr<const Definition> definition =
         same ? Find(database, name) : Parse(record);
     if (definition == nullptr) continue;

@@ -47,7 +47,7 @@ class IndexCatalog {
   // By the names and the aliases of one database's indexes.
   using Names = std::map<std::string, std::shared_ptr<const Definition>, std::less<>>;
 
-  void Follow(int database, const DatabaseIndexes& before);
+  void OnRecordsChanged(int database, const DatabaseIndexes& before);
   // Null if this build cannot parse the record.
   std::shared_ptr<const Definition> Parse(const IndexRecord& record);
 

@@ -4,15 +4,74 @@
 #include <cmath>
 #include <iterator>
 #include <map>
+#include <memory_resource>
+#include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "node/data/murmur_hash.h"
-#include "node/search/execution/exact_sum.h"
 
 namespace slotmesh::node::search {
 namespace {
 
+// A sum of doubles that is rounded only once, so the order of its terms does not matter unless it
+// overflows. The method is from Shewchuk, "Adaptive Precision Floating-Point Arithmetic" (1997).
+class ExactSum {
+ public:
+  explicit ExactSum(std::pmr::memory_resource* memory) : parts_(memory) {}
+
+  void Add(double term);
+  double Rounded() const;
+  // Removes one of the few numbers whose exact sum this is.
+  std::optional<double> TakePart();
+
+ private:
+  std::pmr::vector<double> parts_;  // Their magnitudes ascend, and their bits do not overlap.
+};
+
+void ExactSum::Add(double term) {
+  // Adds the term to each part in turn. The rounding error of each addition is itself a double, and
+  // stays as a part.
+  size_t kept = 0;
+  for (double part : parts_) {
+    if (std::abs(term) < std::abs(part)) std::swap(term, part);
+    const double sum = term + part;
+    const double lost = part - (sum - term);
+    if (lost != 0) parts_[kept++] = lost;
+    term = sum;
+  }
+  // After an overflow or a NaN, the errors mean nothing.
+  parts_.resize(std::isfinite(term) ? kept + 1 : 1);
+  parts_.back() = term;
+}
+
+double ExactSum::Rounded() const {
+  double sum = 0;
+  double lost = 0;
+  size_t left = parts_.size();
+  // Adds from the largest part down, until an addition is inexact.
+  while (left > 0 && lost == 0) {
+    const double before = sum;
+    sum += parts_[--left];
+    lost = parts_[left] - (sum - before);
+  }
+  // If the last addition fell halfway between two doubles, the next part decides.
+  if (left > 0 && (lost < 0) == (parts_[left - 1] < 0)) {
+    const double neighbour = sum + 2 * lost;
+    if (neighbour - sum == 2 * lost) return neighbour;
+  }
+  return sum;
+}
+
+std::optional<double> ExactSum::TakePart() {
+  if (parts_.empty()) return std::nullopt;
+  const double part = parts_.back();
+  parts_.pop_back();
+  return part;
+}
+
+// Reducers of numbers skip all other values.
 template <typename Visit>
 void ForEachNumberIn(const Cell& cell, const Visit& visit) {
   ForEachElement(cell, [&](const Cell& element) {
@@ -35,10 +94,10 @@ Cell DecodedOrNull(std::string_view bytes) {
 class CountAccumulator final : public Accumulator {
  public:
   void AddRow(ConstRow) override { ++rows_; }
-  void Add(const Share& share) override { rows_ += share.rows; }
-  std::optional<Share> Take() override {
+  void Add(const Partial& partial) override { rows_ += partial.rows; }
+  std::optional<Partial> Take() override {
     if (rows_ == 0) return std::nullopt;
-    return Share{{}, std::exchange(rows_, 0)};
+    return Partial{{}, std::exchange(rows_, 0)};
   }
   std::optional<Cell> Finish() override { return Cell::Number(rows_); }
 
@@ -54,14 +113,15 @@ class SumAccumulator final : public Accumulator {
   void AddRow(ConstRow row) override {
     ForEachNumberIn(row[reducer_.input], [&](const Cell& number) { Add({number}); });
   }
-  void Add(const Share& share) override {
-    sum_.Add(share.value.number);
-    rows_ += share.rows;
+  void Add(const Partial& partial) override {
+    sum_.Add(partial.value.number);
+    rows_ += partial.rows;
   }
-  std::optional<Share> Take() override {
+  std::optional<Partial> Take() override {
     const std::optional<double> part = sum_.TakePart();
     if (!part) return std::nullopt;
-    return Share{Cell::Number(*part), std::exchange(rows_, 0)};
+    // Only the first part carries the rows, so that they are counted once.
+    return Partial{Cell::Number(*part), std::exchange(rows_, 0)};
   }
   std::optional<Cell> Finish() override {
     if (rows_ == 0) return Cell::Number(NAN);
@@ -82,12 +142,13 @@ class ExtremeAccumulator final : public Accumulator {
   void AddRow(ConstRow row) override {
     ForEachNumberIn(row[reducer_.input], [&](const Cell& number) { Add({number}); });
   }
-  void Add(const Share& share) override {
-    best_ = is_min() ? std::min(best_, share.value.number) : std::max(best_, share.value.number);
+  void Add(const Partial& partial) override {
+    best_ =
+        is_min() ? std::min(best_, partial.value.number) : std::max(best_, partial.value.number);
   }
-  std::optional<Share> Take() override {
+  std::optional<Partial> Take() override {
     if (best_ == neutral()) return std::nullopt;
-    return Share{Cell::Number(std::exchange(best_, neutral()))};
+    return Partial{Cell::Number(std::exchange(best_, neutral()))};
   }
   std::optional<Cell> Finish() override { return Cell::Number(best_); }
 
@@ -99,7 +160,7 @@ class ExtremeAccumulator final : public Accumulator {
   double best_;
 };
 
-// A share is a list of the first row's rank and its value.
+// FIRST_VALUE. Its partial is a list of the first row's rank (AppendRank) and its value.
 class FirstAccumulator final : public Accumulator {
  public:
   FirstAccumulator(const Reducer& reducer, RowArena& arena) : reducer_(reducer), best_(&arena) {}
@@ -109,12 +170,12 @@ class FirstAccumulator final : public Accumulator {
     AppendRank(&rank, row, reducer_.order);
     if (IsBetter(rank)) best_ = Encoded(Cell::Text(rank)) + Encoded(row[reducer_.input]);
   }
-  void Add(const Share& share) override {
-    if (IsBetter(DecodedOrNull(share.value.text).text)) best_ = share.value.text;
+  void Add(const Partial& partial) override {
+    if (IsBetter(DecodedOrNull(partial.value.text).text)) best_ = partial.value.text;
   }
-  std::optional<Share> Take() override {
+  std::optional<Partial> Take() override {
     if (std::exchange(taken_, true)) return std::nullopt;
-    return Share{Cell::List(best_)};
+    return Partial{Cell::List(best_)};
   }
   std::optional<Cell> Finish() override {
     Cell last;
@@ -132,28 +193,28 @@ class FirstAccumulator final : public Accumulator {
   bool taken_ = false;
 };
 
-// Counts the rows of each encoded value, and takes them in ascending order. By itself, it is
-// COUNT_DISTINCT.
+// COUNT_DISTINCT, and the base of the reducers that need all values. It counts the rows of each
+// encoded value. Take() returns the values in ascending order.
 class DistinctAccumulator : public Accumulator {
  public:
   DistinctAccumulator(const Reducer& reducer, Workspace& workspace)
-      : reducer_(reducer), workspace_(workspace), counts_(&workspace.of_job) {}
+      : reducer_(reducer), workspace_(workspace), counts_(&workspace.job_arena) {}
 
   void AddRow(ConstRow row) override { AddValue(row[reducer_.input]); }
-  void Add(const Share& share) override {
-    const std::string_view value = share.value.text;
+  void Add(const Partial& partial) override {
+    const std::string_view value = partial.value.text;
     auto at = counts_.lower_bound(value);
     if (at == counts_.end() || at->first != value) {
-      at = counts_.emplace_hint(at, workspace_.of_job.Copy(value), 0);
+      at = counts_.emplace_hint(at, workspace_.job_arena.Copy(value), 0);
     }
-    at->second += share.rows;
-    rows_ += share.rows;
+    at->second += partial.rows;
+    rows_ += partial.rows;
   }
-  std::optional<Share> Take() final {
+  std::optional<Partial> Take() final {
     if (counts_.empty()) return std::nullopt;
     const auto [value, rows] = *counts_.begin();
     counts_.erase(counts_.begin());
-    return Share{Cell::Text(value), rows};
+    return Partial{Cell::Text(value), rows};
   }
   std::optional<Cell> Finish() override { return Cell::Count(counts_.size()); }
 
@@ -177,11 +238,11 @@ class QuantileAccumulator final : public DistinctAccumulator {
     ForEachNumberIn(row[reducer_.input], [&](const Cell& number) { AddValue(number); });
   }
   std::optional<Cell> Finish() override {
-    const std::optional<Share> share = Take();
-    if (!share) return Cell::Number(NAN);
-    seen_ += share->rows;
+    const std::optional<Partial> partial = Take();
+    if (!partial) return Cell::Number(NAN);
+    seen_ += partial->rows;
     if (seen_ < reducer_.argument * rows_) return std::nullopt;
-    return DecodedOrNull(share->value.text);
+    return DecodedOrNull(partial->value.text);
   }
 
  private:
@@ -197,13 +258,13 @@ class DeviationAccumulator final : public DistinctAccumulator {
     ForEachNumberIn(row[reducer_.input], [&](const Cell& number) { AddValue(number); });
   }
   std::optional<Cell> Finish() override {
-    const std::optional<Share> share = Take();
-    if (!share) return Cell::Number(seen_ > 1 ? std::sqrt(squares_ / (seen_ - 1)) : 0);
-    const double number = DecodedOrNull(share->value.text).number;
+    const std::optional<Partial> partial = Take();
+    if (!partial) return Cell::Number(seen_ > 1 ? std::sqrt(squares_ / (seen_ - 1)) : 0);
+    const double number = DecodedOrNull(partial->value.text).number;
     const double distance = number - mean_;
-    seen_ += share->rows;
-    mean_ += distance * (share->rows / seen_);
-    squares_ += share->rows * distance * (number - mean_);
+    seen_ += partial->rows;
+    mean_ += distance * (partial->rows / seen_);
+    squares_ += partial->rows * distance * (number - mean_);
     return std::nullopt;
   }
 
@@ -213,6 +274,7 @@ class DeviationAccumulator final : public DistinctAccumulator {
   double squares_ = 0;
 };
 
+// TOLIST, which has each distinct value once.
 class ListAccumulator final : public DistinctAccumulator {
  public:
   using DistinctAccumulator::DistinctAccumulator;
@@ -222,17 +284,19 @@ class ListAccumulator final : public DistinctAccumulator {
   }
   std::optional<Cell> Finish() override {
     workspace_.error.CheckLimit(counts_.size(), kListElementsMax, "elements in a list");
-    const std::optional<Share> share = Take();
-    if (!share) return Cell::List(list_);
-    list_ += share->value.text;
+    const std::optional<Partial> partial = Take();
+    if (!partial) return Cell::List(list_);
+    list_ += partial->value.text;
     return std::nullopt;
   }
 
  private:
-  std::pmr::string list_{&workspace_.of_job};
+  std::pmr::string list_{&workspace_.job_arena};
 };
 
-// Keeps the values with the lowest lots. A lot is a hash of the row's key, and precedes the value.
+// RANDOM_SAMPLE by bottom-k sampling: it keeps the values with the lowest priorities, so the
+// samples of the shards merge into the sample of all rows. A priority is a hash of the row's key.
+// It is encoded before the value, which sorts `counts_` by it.
 class SampleAccumulator final : public DistinctAccumulator {
  public:
   using DistinctAccumulator::DistinctAccumulator;
@@ -241,31 +305,32 @@ class SampleAccumulator final : public DistinctAccumulator {
     uint64_t seed = 0;
     ForEachElement(row[reducer_.input], [&](const Cell& element) {
       if (element.is_null()) return;
-      const auto lot = static_cast<double>(MurmurHash64A(row[kKeyColumn].text, seed++));
-      Add({Cell::Text(Encoded(Cell::Number(lot)) + Encoded(element))});
+      const auto priority = static_cast<double>(MurmurHash64A(row[kKeyColumn].text, seed++));
+      Add({Cell::Text(Encoded(Cell::Number(priority)) + Encoded(element))});
     });
   }
-  void Add(const Share& share) override {
+  void Add(const Partial& partial) override {
     const auto size = static_cast<size_t>(reducer_.argument);
-    if (counts_.size() == size && counts_.rbegin()->first < share.value.text) return;
-    DistinctAccumulator::Add(share);
+    // Most values are rejected here, before the arena gets a copy that it could not free.
+    if (counts_.size() == size && counts_.rbegin()->first < partial.value.text) return;
+    DistinctAccumulator::Add(partial);
     if (counts_.size() > size) counts_.erase(std::prev(counts_.end()));
   }
   std::optional<Cell> Finish() override {
-    std::optional<Share> share = Take();
-    if (!share) return Cell::List(list_);
-    if (Cell lot; TakeCell(&share->value.text, &lot)) list_ += share->value.text;
+    std::optional<Partial> partial = Take();
+    if (!partial) return Cell::List(list_);
+    if (Cell priority; TakeCell(&partial->value.text, &priority)) list_ += partial->value.text;
     return std::nullopt;
   }
 
  private:
-  std::pmr::string list_{&workspace_.of_job};
+  std::pmr::string list_{&workspace_.job_arena};
 };
 
 }  // namespace
 
 Accumulator* Accumulator::New(const Reducer& reducer, Workspace& workspace) {
-  RowArena& arena = workspace.of_job;
+  RowArena& arena = workspace.job_arena;
   switch (reducer.type) {
     case Reducer::Type::kCount:
       break;

@@ -22,7 +22,8 @@ double ReadOrderedNumber(const char* bytes) {
   return std::bit_cast<double>((bits & kSignBit) != 0 ? bits ^ kSignBit : ~bits);
 }
 
-// Two NULs end the text, and a 1 follows each NUL within it.
+// Two NULs end the text, and a 1 follows each NUL within it. A text then sorts before its
+// extensions, whatever bytes follow it in the rank.
 void AppendOrderedText(std::string* out, std::string_view text) {
   for (size_t at = text.find('\0'); at != std::string_view::npos; at = text.find('\0')) {
     out->append(text.substr(0, at + 1)).push_back(1);
@@ -101,6 +102,7 @@ bool TakeRow(std::string_view* bytes, Row row) {
 void AppendRank(std::string* out, ConstRow row, absl::Span<const SortKey> keys) {
   for (const SortKey& key : keys) {
     const Cell& cell = row[key.column];
+    // The type stays outside the inverted bytes, which keeps nulls last in a descending order.
     out->push_back(static_cast<char>(cell.type));
     const size_t start = out->size();
     if (cell.is_number()) {

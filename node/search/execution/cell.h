@@ -53,7 +53,8 @@ using NumberDigits = std::array<char, kDoubleTextMax>;
 std::string_view ToText(const Cell& cell, NumberDigits& digits);
 
 inline constexpr uint64_t kSignBit = uint64_t{1} << 63;
-// Bits that compare as the numbers do. The addition turns -0 into 0.
+// Bits that compare as the numbers do. A negative number is inverted, because its bits grow with
+// its magnitude. The addition turns -0 into 0.
 inline uint64_t OrderedBits(double number) {
   const auto bits = std::bit_cast<uint64_t>(number + 0.0);
   return (bits & kSignBit) != 0 ? ~bits : bits | kSignBit;
@@ -72,8 +73,8 @@ void ForEachElement(const Cell& cell, const Visit& visit) {
   for (std::string_view rest = cell.text; TakeCell(&rest, &element);) visit(element);
 }
 
-// Appends bytes that compare as the rows do. Nulls are last in both directions, and the key breaks
-// ties. The bytes of one row are never a prefix of another's.
+// Appends the row's *rank*: bytes that compare as the rows do. Nulls are last in both directions,
+// and the key breaks ties. The bytes of one row are never a prefix of another's.
 void AppendRank(std::string* out, ConstRow row, absl::Span<const SortKey> keys);
 
 // The estimated nanoseconds for reading or copying the row.

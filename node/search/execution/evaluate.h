@@ -1,9 +1,12 @@
-// Evaluates the expression of APPLY or FILTER for one row.
+// Evaluates the expression of APPLY or FILTER for one row, and defines its functions.
 //
 // A missing value is null. Null equals only null, is neither less nor greater than anything, and
 // makes arithmetic null. Thread-compatible.
 #ifndef SLOTMESH_NODE_SEARCH_EXECUTION_EVALUATE_H_
 #define SLOTMESH_NODE_SEARCH_EXECUTION_EVALUATE_H_
+
+#include <optional>
+#include <string_view>
 
 #include "node/search/execution/cell.h"
 #include "node/search/execution/workspace.h"
@@ -11,6 +14,9 @@
 #include "node/search/parser/request.h"
 
 namespace slotmesh::node::search {
+
+// The FunctionFinder for ParseRequest().
+std::optional<FunctionSignature> FindFunction(std::string_view name);
 
 // Returns false if the step drops the row. A computed cell is valid until the workspace's row ends.
 // REQUIRES: an ApplyStep or a FilterStep.

@@ -30,7 +30,17 @@ TEST(Evaluate, ComputesOperatorsAndFunctions) {
       {"abs('x')", "nan"},
       {"ceil(1.2)*floor(-1.2)", "-4"},
       {"log2(8)+sqrt(16)+log(exp(2))", "9"},
+      {"ABS(-2)", "2"},
+      {"sqrt(NULL)", "nan"},
       {"to_number('1e3')", "1000"},
+      {"to_number(NULL)", "nil"},
+      {"upper(1)", "nil"},
+      {"to_str(split('a'))", "nil"},
+      {"startswith('12a',12)", "1"},
+      {"contains('a',NULL)", "nil"},
+      {"split('a;_b_',';','_')", "[a, b]"},
+      {"timefmt(0,'%Y')", "1970"},
+      {"year(253402300800)", "nil"},
       {"upper('aB')", "AB"},
       {"lower('aB')", "ab"},
       {"strlen(to_str(1.5))", "3"},
@@ -61,6 +71,20 @@ TEST(Evaluate, ComputesOperatorsAndFunctions) {
     EXPECT_EQ(shards.Ask(StrCat("AGGREGATE * APPLY \"", expression, "\" AS x")),
               StrCat("[1, [x, ", value, "]]"))
         << expression;
+  }
+}
+
+TEST(Evaluate, RefusesUnknownFunctionsAndWrongNumbersOfOperands) {
+  TestShards shards(1, false);
+  const auto error_of = [&](std::string_view expression) {
+    return shards.Ask(StrCat("AGGREGATE * APPLY \"", expression, "\" AS x"));
+  };
+  EXPECT_EQ(error_of("cbrt(8)"),
+            "(error) The function 'cbrt' is not supported by the built-in search");
+  for (const std::string_view call : {"sqrt(1,2)", "case(1,2)", "substr('a',1)",
+                                      "substr('a',1,2,3)", "geodistance(1)", "timefmt(1,2,3)"}) {
+    EXPECT_EQ(error_of(call), StrCat("(error) Wrong number of arguments for the function '",
+                                     call.substr(0, call.find('(')), "'"));
   }
 }
 

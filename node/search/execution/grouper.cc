@@ -8,14 +8,14 @@
 namespace slotmesh::node::search {
 namespace {
 
-constexpr int64_t kShareNanos = 200;
+constexpr int64_t kPartialNanos = 200;
 
 }  // namespace
 
 Grouper::Grouper(const GroupStep& step, Workspace& workspace)
     : step_(step),
       workspace_(workspace),
-      groups_(*workspace.of_job.New<Groups>(&workspace.of_job)),
+      groups_(*workspace.job_arena.New<Groups>(&workspace.job_arena)),
       recent_(kRecentGroups) {}
 
 void Grouper::Add(ConstRow row, Budget& budget) {
@@ -28,12 +28,15 @@ void Grouper::AddFrom(size_t input, ConstRow row, Budget& budget) {
   if (input == step_.inputs.size()) {
     workspace_.error.CheckLimit(++groups_of_row_, kGroupsOfRowMax, "groups of one row");
     for (Accumulator* accumulator : GroupOf(values_)) accumulator->AddRow(row);
-    budget.Spend(kShareNanos * (1 + std::ssize(step_.reducers)));
+    budget.Spend(kPartialNanos * (1 + std::ssize(step_.reducers)));
     return;
   }
   const size_t start = values_.size();
   const Cell& cell = row[step_.inputs[input]];
-  ForEachElement(cell.is_list() && cell.text.empty() ? Cell() : cell, [&](const Cell& element) {
+  // A list puts the row into a group for each element. An empty one counts as null, so that the row
+  // is not lost.
+  const bool is_empty_list = cell.is_list() && cell.text.empty();
+  ForEachElement(is_empty_list ? Cell() : cell, [&](const Cell& element) {
     if (!workspace_.error.ok()) return;
     AppendCell(&values_, element);
     workspace_.error.CheckLimit(values_.size(), kComputedBytesMax, "bytes in a group's values");
@@ -44,6 +47,8 @@ void Grouper::AddFrom(size_t input, ConstRow row, Budget& budget) {
 
 bool Grouper::Drain(Row row, Budget& budget, absl::FunctionRef<void()> visit) {
   while (!groups_.empty()) {
+    // Each iteration does one small step of a reducer, or passes on a group whose reducers are
+    // done.
     const auto& [values, group] = *groups_.begin();
     if (next_reducer_ == group.size()) {
       row[kKeyColumn] = Cell::Text(values);
@@ -54,9 +59,10 @@ bool Grouper::Drain(Row row, Budget& budget, absl::FunctionRef<void()> visit) {
       visit();
       DropFirstGroup();
     } else if (const std::optional<Cell> result = group[next_reducer_]->Finish()) {
-      row[step_.reducers[next_reducer_++].output] = *result;
+      row[step_.reducers[next_reducer_].output] = *result;
+      ++next_reducer_;
     }
-    if (!budget.Spend(kShareNanos)) return false;
+    if (!budget.Spend(kPartialNanos)) return false;
   }
   return true;
 }
@@ -69,12 +75,12 @@ bool Grouper::DrainRecords(Budget& budget, absl::FunctionRef<void(ConstRow)> vis
       visit({Cell(), Cell::Text(values), Cell()});
     } else if (next_reducer_ == group.size()) {
       DropFirstGroup();
-    } else if (const std::optional<Accumulator::Share> share = group[next_reducer_]->Take()) {
-      visit({Cell::Count(next_reducer_), share->value, Cell::Number(share->rows)});
+    } else if (const std::optional<Accumulator::Partial> partial = group[next_reducer_]->Take()) {
+      visit({Cell::Count(next_reducer_), partial->value, Cell::Number(partial->rows)});
     } else {
       ++next_reducer_;
     }
-    if (!budget.Spend(kShareNanos)) return false;
+    if (!budget.Spend(kPartialNanos)) return false;
   }
   return true;
 }
@@ -100,7 +106,7 @@ Grouper::Group& Grouper::GroupOf(std::string_view values) {
 Grouper::Groups::value_type& Grouper::FindOrAdd(std::string_view values) {
   auto at = groups_.lower_bound(values);
   if (at != groups_.end() && at->first == values) return *at;
-  at = groups_.try_emplace(at, workspace_.of_job.Copy(values));
+  at = groups_.try_emplace(at, workspace_.job_arena.Copy(values));
   Group& group = at->second;
   workspace_.error.CheckLimit(groups_.size(), kRowsMax, "groups");
   group.reserve(step_.reducers.size());

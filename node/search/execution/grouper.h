@@ -17,8 +17,8 @@ namespace slotmesh::node::search {
 
 class Grouper final : public Collector {
  public:
-  // A shard's groups travel in records of three cells. A null, the encoded values and a null start
-  // a group. Each further record has a reducer's position, and the value and rows of a share.
+  // A shard's groups travel in records of three cells. The record {null, encoded values, null}
+  // starts a group. Each further one is {position of a reducer, value, rows} of a partial.
   using Record = std::array<Cell, 3>;
 
   Grouper(const GroupStep& step, Workspace& workspace);
@@ -27,6 +27,7 @@ class Grouper final : public Collector {
   // REQUIRES: the row stays unchanged between calls.
   bool Drain(Row row, Budget& budget, absl::FunctionRef<void()> visit) override;
 
+  // A shard calls this instead of Drain(). The merger passes each record to AddRecord().
   bool DrainRecords(Budget& budget, absl::FunctionRef<void(ConstRow)> visit);
   // Returns false if the record is malformed.
   bool AddRecord(const Record& record);

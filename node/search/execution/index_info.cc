@@ -55,14 +55,15 @@ class InfoMap {
   size_t elements_ = 0;
 };
 
-struct SummedFigures : IndexFigures {
+struct SummedStats : IndexStats {
   double bytes = 0;
 };
 
-SummedFigures SumFigures(absl::Span<ResultReader> readers) {
-  SummedFigures sum;
+SummedStats SumStats(absl::Span<ResultReader> readers) {
+  SummedStats sum;
   for (ResultReader& reader : readers) {
     sum.documents += reader.matches();
+    // The record of WriteIndexStats().
     std::array<Cell, 7> record;
     if (!reader.Next(absl::MakeSpan(record))) continue;
     const auto& [bytes, terms, records, unlinked, failures, error, error_key] = record;
@@ -71,6 +72,7 @@ SummedFigures SumFigures(absl::Span<ResultReader> readers) {
     sum.records += ToCount(records).value_or(0);
     sum.unlinked_vectors += ToCount(unlinked).value_or(0);
     sum.failures += ToCount(failures).value_or(0);
+    // Errors have no times. The greatest key wins, so the order of the answers does not matter.
     if (error.text.empty() || error_key.text < sum.last_error_key) continue;
     sum.last_error = error.text;
     sum.last_error_key = error_key.text;
@@ -114,7 +116,7 @@ void DescribeField(const Field& field, Reply& reply) {
   map.Flags(FlagsOf(field));
 }
 
-void DescribeSizes(const SummedFigures& sum, InfoMap& map) {
+void DescribeSizes(const SummedStats& sum, InfoMap& map) {
   map.Count("num_docs", sum.documents);
   map.Count("max_doc_id", sum.documents);
   map.Count("num_terms", sum.terms);
@@ -131,7 +133,7 @@ void DescribeSizes(const SummedFigures& sum, InfoMap& map) {
   map.ZeroNumbers({"bytes_per_record_avg", "offsets_per_term_avg", "offset_bits_per_record_avg"});
 }
 
-void DescribeErrors(const SummedFigures& sum, Reply& reply) {
+void DescribeErrors(const SummedStats& sum, Reply& reply) {
   InfoMap map(reply);
   map.Count("indexing failures", sum.failures);
   map["last indexing error"].Simple(sum.last_error.empty() ? "N/A" : sum.last_error);
@@ -141,16 +143,16 @@ void DescribeErrors(const SummedFigures& sum, Reply& reply) {
 
 }  // namespace
 
-void WriteFigures(const Index& index, ResultWriter& writer) {
-  const IndexFigures figures = index.Figures();
-  writer.Add({Cell::Count(index.MemoryUsage()), Cell::Count(figures.terms),
-              Cell::Count(figures.records), Cell::Count(figures.unlinked_vectors),
-              Cell::Count(figures.failures), Cell::Text(figures.last_error),
-              Cell::Text(figures.last_error_key)});
+void WriteIndexStats(const Index& index, ResultWriter& writer) {
+  const IndexStats stats = index.Stats();
+  writer.Add({Cell::Count(index.MemoryUsage()), Cell::Count(stats.terms),
+              Cell::Count(stats.records), Cell::Count(stats.unlinked_vectors),
+              Cell::Count(stats.failures), Cell::Text(stats.last_error),
+              Cell::Text(stats.last_error_key)});
 }
 
 void ReplyWithInfo(const Definition& definition, absl::Span<ResultReader> readers, Reply& reply) {
-  const SummedFigures sum = SumFigures(readers);
+  const SummedStats sum = SumStats(readers);
   InfoMap map(reply);
   map["index_name"].Bulk(definition.name);
   map["index_options"].EmptyArray();

@@ -1,4 +1,4 @@
-// FT.INFO: a shard's figures as a record, and the reply with their sums.
+// FT.INFO: a shard's IndexStats as a record, and the reply with their sums.
 //
 // Clients read the reply by position, so it has all entries of RediSearch 8 in their order. Those
 // about structures that slotmesh lacks are 0. Engine thread only.
@@ -12,7 +12,7 @@
 
 namespace slotmesh::node::search {
 
-void WriteFigures(const Index& index, ResultWriter& writer);
+void WriteIndexStats(const Index& index, ResultWriter& writer);
 
 void ReplyWithInfo(const Definition& definition, absl::Span<ResultReader> readers, Reply& reply);
 

@@ -1,17 +1,181 @@
 #include "node/search/execution/merger.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
+#include <string>
 #include <utility>
+#include <vector>
 
+#include "absl/types/span.h"
+#include "node/resp/reply.h"
+#include "node/search/execution/cell.h"
 #include "node/search/execution/evaluate.h"
 #include "node/search/execution/grouper.h"
 #include "node/search/execution/index_info.h"
-#include "node/search/execution/row_merge.h"
-#include "node/search/execution/row_reply.h"
+#include "node/search/execution/shard_result.h"
 #include "node/search/execution/sorter.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node::search {
+namespace {
+
+// A k-way merge of the shards' sorted rows, which does not copy them. Borrows its arguments.
+class RowMerge {
+ public:
+  RowMerge(absl::Span<ResultReader> readers, const SortStep& step, size_t columns);
+
+  // Returns an empty row after the last one. The caller may change the row, which is valid until
+  // the next call.
+  Row Next();
+
+ private:
+  struct Head {
+    ResultReader* reader;
+    std::vector<Cell> row;
+    std::string rank = {};
+  };
+
+  static bool IsLater(const Head& a, const Head& b) { return a.rank > b.rank; }
+  // Reads the next row of the last head, and returns that head to the heap or drops it.
+  void AdvanceLast();
+
+  const SortStep& step_;
+  const bool has_several_;
+  std::vector<Head> heads_;  // A heap, apart from the last one while the caller has its row.
+  bool started_ = false;
+};
+
+RowMerge::RowMerge(absl::Span<ResultReader> readers, const SortStep& step, size_t columns)
+    : step_(step), has_several_(readers.size() > 1) {
+  for (ResultReader& reader : readers) {
+    heads_.push_back({&reader, std::vector<Cell>(columns)});
+    AdvanceLast();
+  }
+}
+
+Row RowMerge::Next() {
+  // The previous row had to stay valid until this call, so its reader advances only here.
+  if (started_ && !heads_.empty()) AdvanceLast();
+  started_ = true;
+  if (heads_.empty()) return {};
+  std::pop_heap(heads_.begin(), heads_.end(), IsLater);
+  return absl::MakeSpan(heads_.back().row);
+}
+
+void RowMerge::AdvanceLast() {
+  Head& head = heads_.back();
+  if (!head.reader->Next(absl::MakeSpan(head.row))) return heads_.pop_back();
+  if (!has_several_) return;  // A single result is in order already.
+  head.rank.clear();
+  AppendRank(&head.rank, head.row, step_.keys);
+  std::push_heap(heads_.begin(), heads_.end(), IsLater);
+}
+
+// Writes the reply of FT.SEARCH or FT.AGGREGATE row by row, in the shape of RediSearch 8.
+// Borrows the request. Each call must write to the same buffer.
+class RowReply {
+ public:
+  RowReply(const Request& request, Reply& reply);
+
+  void Add(ConstRow row, Reply& reply);
+  void Finish(uint64_t total, Reply& reply);
+
+ private:
+  // Visits the name and the value of each property that the reply shows.
+  template <typename Visit>
+  void ForEachProperty(ConstRow row, const Visit& visit) const;
+
+  const Request& request_;
+  Reply::Deferred array_ = {};
+  OutputBuffer::LengthPlace total_ = {};  // RESP2 has the total before the rows.
+  size_t elements_ = 0;
+};
+
+void ReplyWithCell(const Cell& cell, Reply& reply) {
+  NumberDigits digits;
+  if (cell.is_null()) return reply.Null();
+  if (!cell.is_list()) return reply.Bulk(ToText(cell, digits));
+  size_t size = 0;
+  ForEachElement(cell, [&](const Cell&) { ++size; });
+  reply.Array(size);
+  ForEachElement(cell, [&](const Cell& element) { reply.Bulk(ToText(element, digits)); });
+}
+
+RowReply::RowReply(const Request& request, Reply& reply) : request_(request) {
+  if (reply.resp3()) {
+    reply.Map(5);
+    reply.Simple("attributes");
+    reply.EmptyArray();
+    reply.Simple("format");
+    reply.Simple("STRING");
+    reply.Simple("results");
+  }
+  // Filters may drop rows, so the numbers are known only at the end.
+  array_ = reply.DeferArray();
+  if (!reply.resp3()) total_ = reply.buffer().ReserveLength();
+}
+
+template <typename Visit>
+void RowReply::ForEachProperty(ConstRow row, const Visit& visit) const {
+  for (const auto& [name, column] : request_.shown) {
+    // The reply omits a field that the document lacks, but shows a computed null.
+    const bool is_computed = request_.columns[column].source == Column::Source::kComputed;
+    if (is_computed || row[column].type != Cell::Type::kNull) visit(name, row[column]);
+  }
+  if (!request_.all_fields) return;
+  Cell name;
+  Cell value;
+  for (std::string_view rest = row[*request_.all_fields].text;
+       TakeCell(&rest, &name) && TakeCell(&rest, &value);) {
+    if (std::ranges::count(request_.shown, name.text, &Property::name) == 0)
+      visit(name.text, value);
+  }
+}
+
+void RowReply::Add(ConstRow row, Reply& reply) {
+  const bool has_key = request_.kind == RequestKind::kSearch;
+  const size_t parts =
+      (has_key ? 1 : 0) + (request_.shown_score ? 1 : 0) + (request_.no_content ? 0 : 1);
+  const bool resp3 = reply.resp3();
+  elements_ += resp3 ? 1 : parts;
+  if (resp3) reply.Map(parts + 1);
+  if (has_key) {
+    if (resp3) reply.Simple("id");
+    reply.Bulk(row[kKeyColumn].text);
+  }
+  if (request_.shown_score) {
+    if (resp3) reply.Simple("score");
+    reply.Double(row[*request_.shown_score].number);
+  }
+  if (!request_.no_content) {
+    if (resp3) reply.Simple("extra_attributes");
+    size_t size = 0;
+    ForEachProperty(row, [&](std::string_view, const Cell&) { ++size; });
+    reply.Map(size);
+    ForEachProperty(row, [&](std::string_view name, const Cell& value) {
+      reply.Bulk(name);
+      ReplyWithCell(value, reply);
+    });
+  }
+  if (!resp3) return;
+  reply.Simple("values");
+  reply.EmptyArray();
+}
+
+void RowReply::Finish(uint64_t total, Reply& reply) {
+  if (!reply.resp3()) {
+    reply.buffer().FillLength(total_, StrCat(":", static_cast<int64_t>(total), "\r\n"));
+    return reply.Finish(array_, 1 + elements_);
+  }
+  reply.Finish(array_, elements_);
+  reply.Simple("total_results");
+  reply.Integer(static_cast<int64_t>(total));
+  reply.Simple("warning");
+  reply.EmptyArray();
+}
+
+}  // namespace
 
 // One step at a time is the source of the rows. They pass the APPLY and FILTER steps behind it, and
 // end in the reply, or in a collector that becomes the next source.
@@ -23,6 +187,7 @@ class Merger::State {
     for (ShardResult& result : results)
       total_ += readers_.emplace_back(std::move(result), error()).matches();
     if (request.kind == RequestKind::kInfo) return;
+    // Each shard has counted its own nearest neighbours.
     if (request.query.has_knn()) total_ = std::min(total_, *request.query.vectors.back().count);
     const Step& step = request.steps[source_step_];
     if (const auto* sort = std::get_if<SortStep>(&step)) {
@@ -47,6 +212,7 @@ class Merger::State {
       rows_->Finish(total_, reply);
     }
     if (error().ok()) return true;
+    // The error replaces the rows that were written before it.
     reply.buffer().TruncateTo(*reply_start_);
     reply.Error(error().status());
     return true;
@@ -55,20 +221,23 @@ class Merger::State {
  private:
   bool RunSteps(Reply& reply, Budget& budget) {
     if (shard_groups_ != nullptr && !MergeGroups(budget)) return false;
-    while (source_ == nullptr ? MergeRows(reply, budget) : DrainSource(reply, budget)) {
+    while (true) {
+      const bool is_drained =
+          source_ == nullptr ? MergeRows(reply, budget) : DrainSource(reply, budget);
+      if (!is_drained) return false;
       if (sink_ == nullptr) return true;
       source_ = std::move(sink_);
       source_step_ = sink_step_;
       ConnectSink();
     }
-    return false;
   }
 
+  // Prepares for a new source, and creates the collector of the next step that sorts or groups.
   void ConnectSink() {
     const std::vector<Step>& steps = request_.steps;
     position_ = 0;
     sort_ = std::get_if<SortStep>(&steps[source_step_]);
-    if (sort_ == nullptr) total_ = 0;
+    if (sort_ == nullptr) total_ = 0;  // After a grouping, the total counts groups.
     if (source_ != nullptr) cells_.assign(request_.columns.size(), Cell());
     for (sink_step_ = source_step_ + 1; sink_step_ < steps.size(); ++sink_step_) {
       const Step* const step = &steps[sink_step_];
@@ -106,11 +275,13 @@ class Merger::State {
     return source_->Drain(row, budget, [&] { Pass(row, reply, budget); });
   }
 
+  // Takes one row from the source through the APPLY and FILTER steps to the sink or the reply.
   void Pass(Row row, Reply& reply, Budget& budget) {
     workspace_.EndRow();
     budget.Spend(CostOf(row));
     error().CheckLimit(++position_, kRowsMax, "rows");
     if (sort_ == nullptr) ++total_;
+    // The offset of LIMIT applies only here, because a shard cannot know a row's overall position.
     if (sort_ != nullptr && position_ <= sort_->begin) return;
     for (size_t step = source_step_ + 1; step < sink_step_; ++step) {
       if (RunRowStep(request_.steps[step], row, workspace_, budget)) continue;
@@ -124,7 +295,12 @@ class Merger::State {
     size_t bytes = reply.buffer().end_position() - *reply_start_;
     for (const Cell& cell : row) bytes += cell.text.size();
     error().CheckLimit(bytes, kResultBytesMax, "bytes in the result");
-    if (error().ok()) sink_ != nullptr ? sink_->Add(row, budget) : rows_->Add(row, reply);
+    if (!error().ok()) return;
+    if (sink_ != nullptr) {
+      sink_->Add(row, budget);
+    } else {
+      rows_->Add(row, reply);
+    }
   }
 
   const Request& request_;

@@ -1,6 +1,12 @@
-// Combines the results of any number of shards, runs the remaining steps, and writes the reply.
+// Combines the results of any number of shards, runs the remaining steps, and writes the reply
+// (step 8 of the route in node/search/commands/search.h).
 //
-// Any bytes in the results are safe. Thread-compatible, and borrows the request.
+// The shards have run the steps before Request::merge_step, and their part of that one. For a sort,
+// each has sent its best rows in order, which the merger interleaves. For a grouping, each has sent
+// its partial groups, which the merger adds up.
+//
+// The results come from other nodes, so any bytes in them must be safe. Thread-compatible, and
+// borrows the request.
 #ifndef SLOTMESH_NODE_SEARCH_EXECUTION_MERGER_H_
 #define SLOTMESH_NODE_SEARCH_EXECUTION_MERGER_H_
 

@@ -2,18 +2,208 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdint>
+#include <forward_list>
+#include <optional>
+#include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
+#include "node/json/document.h"
+#include "node/json/limits.h"
+#include "node/json/path.h"
+#include "node/json/select.h"
+#include "node/json/text_writer.h"
+#include "node/keyspace/entry.h"
+#include "node/search/execution/cell.h"
 #include "node/search/execution/evaluate.h"
 #include "node/search/execution/grouper.h"
 #include "node/search/execution/index_info.h"
-#include "node/search/execution/row_loader.h"
 #include "node/search/execution/sorter.h"
-#include "node/search/execution/top_hits.h"
+#include "node/search/execution/top_heap.h"
+#include "node/search/execution/workspace.h"
+#include "node/search/indexes/budget.h"
+#include "node/search/matching/matcher.h"
+#include "node/types/hash.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::node::search {
 namespace {
+
+// Fills the columns of a row from a hash or a JSON document. A JSONPath gives its first value.
+// Borrows its arguments.
+class RowLoader {
+ public:
+  // Loads the columns whose `early` has this value.
+  RowLoader(const Request& request, bool early, Workspace& workspace);
+
+  bool has_columns() const { return !targets_.empty(); }
+  // Returns false if the entry is null or no document. The cells are valid until the next call, and
+  // until the entry changes or the workspace's row ends.
+  bool Load(const Entry* entry, UnixMillis now, Row row, Budget& budget);
+
+ private:
+  struct Target {
+    ColumnId id;
+    const json::Path* path;  // Null if the identifier is no JSONPath.
+  };
+
+  Cell FromHash(const Entry& entry, UnixMillis now, const Column& column);
+  Cell FromJson(const Entry& entry, const Target& target, Budget& budget);
+
+  const Request& request_;
+  Workspace& workspace_;
+  std::vector<Target> targets_;
+  std::forward_list<json::Path> paths_;
+  std::string all_fields_;
+  int64_t path_steps_ = 0;  // All paths of one row share the limit of their work.
+};
+
+const json::Value& RootOf(const Entry& entry) {
+  return static_cast<const json::Document*>(entry.object())->root;
+}
+
+Cell CellOfJson(json::View value, Column::Source source, RowArena& arena) {
+  if (value.is_string()) return Cell::Text(value.string());
+  if (value.is_boolean()) return Cell::Text(value.boolean() ? "1" : "0");
+  if (value.is_number() && source == Column::Source::kValue) return Cell::Number(value.number());
+  if (value.kind() == json::Kind::kNull)
+    return {source == Column::Source::kText ? Cell::Type::kJsonNull : Cell::Type::kNull};
+  json::TextWriter writer({}, kResultBytesMax);
+  writer.Write(value);
+  std::string_view text = writer.text();
+  if (text.ends_with(".0")) text.remove_suffix(2);  // RediSearch shows 3.0 as 3.
+  return Cell::Text(arena.Copy(text));
+}
+
+RowLoader::RowLoader(const Request& request, bool early, Workspace& workspace)
+    : request_(request), workspace_(workspace) {
+  for (ColumnId id = 0; id < request.columns.size(); ++id) {
+    const Column& column = request.columns[id];
+    if (!column.is_in_document() || column.early != early) continue;
+    // A name that is neither a JSONPath nor in the schema gives null for a JSON document.
+    const bool may_be_path =
+        request.definition->on_json &&
+        (column.identifier.starts_with('$') ||
+         std::ranges::count(request.definition->fields, column.identifier, &Field::identifier) > 0);
+    const bool is_path = may_be_path && paths_.emplace_front().Parse(column.identifier).ok();
+    targets_.push_back({id, is_path ? &paths_.front() : nullptr});
+  }
+}
+
+bool RowLoader::Load(const Entry* entry, UnixMillis now, Row row, Budget& budget) {
+  const bool on_json = request_.definition->on_json;
+  if (entry == nullptr || entry->kind() != (on_json ? json::Document::kKind : Hash::kKind))
+    return false;
+  if (on_json && !json::Document::IsOf(*entry->object()->type)) return false;
+  if (on_json) path_steps_ = json::PathStepsMax(RootOf(*entry).bytes());
+  for (const Target& target : targets_) {
+    if (!workspace_.error.ok()) break;
+    const Column& column = request_.columns[target.id];
+    row[target.id] = on_json ? FromJson(*entry, target, budget) : FromHash(*entry, now, column);
+  }
+  return true;
+}
+
+Cell RowLoader::FromHash(const Entry& entry, UnixMillis now, const Column& column) {
+  const auto& hash = static_cast<const Hash&>(*entry.object());
+  if (column.source == Column::Source::kAllFields) {
+    all_fields_.clear();
+    hash.ForEachUntil({now}, [&](const Hash::Pair& pair) {
+      const size_t size = all_fields_.size() + pair.field.size() + pair.value.size();
+      if (!workspace_.error.CheckLimit(size, kResultBytesMax, "bytes in the result")) return true;
+      AppendCell(&all_fields_, Cell::Text(pair.field));
+      AppendCell(&all_fields_, Cell::Text(pair.value));
+      return false;
+    });
+    return Cell::List(all_fields_);
+  }
+  Hash::Pair pair;
+  // The value may point into the scratch, which must therefore live as long as the row.
+  Hash::Scratch& scratch = *workspace_.row_arena.New<Hash::Scratch>();
+  return hash.Find(column.identifier, {now}, scratch, &pair) ? Cell::Text(pair.value) : Cell();
+}
+
+Cell RowLoader::FromJson(const Entry& entry, const Target& target, Budget& budget) {
+  constexpr int64_t kStepNanos = 5;
+  if (target.path == nullptr) return {};
+  const int64_t before = path_steps_;
+  Cell cell;
+  workspace_.error.Update(json::Select(
+      RootOf(entry).view(), target.path->query(), &path_steps_,
+      [&](json::View value, json::Location) {
+        cell = CellOfJson(value, request_.columns[target.id].source, workspace_.row_arena);
+        return false;  // Stops after the first value.
+      }));
+  budget.Spend(kStepNanos * (before - path_steps_ + std::ssize(cell.text)));
+  return cell;
+}
+
+// NaN if the hit has no such number, or the index does not hold the column.
+double NumberOfHit(const Hit& hit, const Column& column, const Index& index) {
+  if (column.source == Column::Source::kScore) return hit.score;
+  if (column.source == Column::Source::kIndexedNumber) return index.NumberOf(hit.doc, column.index);
+  return column.source == Column::Source::kDistance ? hit.distances[column.index] : NAN;
+}
+
+// Keeps the best hits of a request that sorts by at most one number of the index, as most do. It
+// gives a Sorter's order, but copies no key and builds no row. Borrows the index.
+class TopHits {
+ public:
+  static bool Suits(const Request& request, const SortStep& step) {
+    // An earlier step would need whole rows, and a Kept has room for one distance and one rank.
+    if (request.merge_step > 0 || request.query.vectors.size() > 1 || step.keys.size() > 1)
+      return false;
+    return step.keys.empty() || request.columns[step.keys[0].column].is_number_of_index();
+  }
+
+  // REQUIRES: Suits(), and a step that keeps rows.
+  TopHits(const Request& request, const SortStep& step, const Index& index)
+      : index_(index),
+        column_(request.columns[step.keys.empty() ? kKeyColumn : step.keys[0].column]),
+        flipped_bits_(!step.keys.empty() && step.keys[0].descending ? UINT64_MAX : 0),
+        top_(step.end) {}
+
+  void Add(const Hit& hit, Budget& budget) {
+    const double number = NumberOfHit(hit, column_, index_);
+    // A missing number is last in both directions. Without a sort key all ranks are equal, and the
+    // keys decide.
+    const uint64_t rank = std::isnan(number) ? UINT64_MAX : OrderedBits(number) ^ flipped_bits_;
+    if (top_.full() && !Precedes(rank, hit.key, top_.worst())) return;
+    top_.Add({rank, hit.key, hit.score, hit.doc, hit.distances.empty() ? NAN : hit.distances[0]});
+    budget.Spend(kAddNanos);
+  }
+
+  template <typename Visit>
+  bool Drain(Budget& budget, const Visit& visit) {
+    return top_.Drain(budget, [&](const Kept& kept) {
+      visit(Hit{kept.doc, kept.key, kept.score, {&kept.distance, 1}});
+    });
+  }
+
+ private:
+  static constexpr int64_t kAddNanos = 50;
+
+  struct Kept {
+    bool operator<(const Kept& other) const { return Precedes(rank, key, other); }
+
+    uint64_t rank;
+    std::string_view key;
+    double score;
+    DocId doc;
+    float distance;
+  };
+
+  static bool Precedes(uint64_t rank, std::string_view key, const Kept& other) {
+    return rank != other.rank ? rank < other.rank : key < other.key;
+  }
+
+  const Index& index_;
+  const Column& column_;
+  const uint64_t flipped_bits_;
+  TopHeap<Kept> top_;
+};
 
 // Null if the shards group their rows, or have none.
 const SortStep* SortOfShards(const Request& request) {
@@ -31,6 +221,7 @@ Cell CellOfHit(const Hit& hit, const Column& column, const Index& index) {
   return std::isnan(number) ? Cell() : Cell::Number(number);
 }
 
+// True for FT.INFO and for LIMIT 0 0, which need no rows.
 bool OnlyCounts(const Request& request) {
   const SortStep* const sort = SortOfShards(request);
   return request.kind == RequestKind::kInfo ||
@@ -58,7 +249,7 @@ class ShardJob::State {
         matcher_(index, request.query, scope_) {}
 
   bool CollectStatistics(Budget& budget) {
-    has_statistics_ = has_statistics_ || matcher_.CollectStatistics(&statistics_, budget);
+    if (!has_statistics_) has_statistics_ = matcher_.CollectStatistics(&statistics_, budget);
     return has_statistics_;
   }
 
@@ -83,9 +274,10 @@ class ShardJob::State {
 
   bool ok() const { return workspace_.error.ok(); }
 
+  // Chooses what collects the matches, and returns the next phase.
   Phase Prepare() {
     matches_ = matcher_.count();
-    if (request_.kind == RequestKind::kInfo) WriteFigures(index_, writer_);
+    if (request_.kind == RequestKind::kInfo) WriteIndexStats(index_, writer_);
     if (OnlyCounts(request_) || matches_ == 0) return Phase::kDone;
     cells_.resize(request_.columns.size());
     const SortStep* const sort = SortOfShards(request_);
@@ -143,6 +335,7 @@ class ShardJob::State {
     workspace_.EndRow();
   }
 
+  // Returns false if the document has vanished since the index was frozen.
   bool Load(RowLoader& loader, const Slice& slice) {
     const std::string_view key = cells_[kKeyColumn].text;
     if (!loader.has_columns() || loader.Load(slice.find(key), slice.now, row(), slice.budget))
@@ -163,7 +356,9 @@ class ShardJob::State {
 
   void WriteRow(const Slice& slice) {
     if (!ok()) return;
-    if (writer_.records() < unloaded_rows_ || Load(late_loader_, slice)) writer_.Add(cells_);
+    // The merger skips the rows before the offset, so they are sent without their contents.
+    const bool is_before_offset = writer_.records() < unloaded_rows_;
+    if (is_before_offset || Load(late_loader_, slice)) writer_.Add(cells_);
     EndRow(slice.budget);
   }
 
@@ -177,8 +372,8 @@ class ShardJob::State {
   Phase phase_ = Phase::kMatch;
 
   Workspace workspace_;
-  RowLoader early_loader_{request_, true, workspace_};
-  RowLoader late_loader_{request_, false, workspace_};
+  RowLoader early_loader_{request_, /*early=*/true, workspace_};
+  RowLoader late_loader_{request_, /*early=*/false, workspace_};
   std::vector<Cell> cells_;
   // One of these three collects the matches.
   std::optional<TopHits> top_hits_;
@@ -188,7 +383,7 @@ class ShardJob::State {
 
   ResultWriter writer_{workspace_.error};
   uint64_t matches_ = 0;
-  uint64_t unloaded_rows_ = 0;
+  uint64_t unloaded_rows_ = 0;  // The offset of LIMIT after AssumeOnlyShard(), or else 0.
   std::vector<std::string> vanished_keys_;
 };
 

@@ -1,5 +1,9 @@
-// One shard's share of a request: it matches, runs the steps up to Request::merge_step, and loads
-// the contents of the rows that remain.
+// One shard's part of a request (step 6 of the route in node/search/commands/search.h).
+//
+// The job finds the matches, and runs the steps up to Request::merge_step on them. Reading a
+// document costs far more than reading the index, so it loads in two stages. *Early* columns, which
+// those steps read, are loaded for every match. The others are loaded only for the rows that the
+// shard sends.
 //
 // Engine thread only. The job borrows the request, the index and what the scope points to. The
 // index must not change while the job exists, but the keys may change between slices.
@@ -35,7 +39,7 @@ class ShardJob {
   // offset of LIMIT.
   void AssumeOnlyShard();
 
-  // The first round.
+  // For a round of statistics, in place of Run().
   bool CollectStatistics(Budget& budget);
   const TextStatistics& statistics() const;
 

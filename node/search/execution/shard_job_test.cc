@@ -107,9 +107,9 @@ TEST(ShardJob, TheBytesOfItsResultAreLimited) {
 
 TEST(ShardJob, TheMemoryOfItsRowsIsLimited) {
   Workspace workspace;
-  EXPECT_NE(workspace.of_job.allocate(kResultBytesMax), nullptr);
+  EXPECT_NE(workspace.job_arena.allocate(kResultBytesMax), nullptr);
   EXPECT_TRUE(workspace.error.ok());
-  workspace.of_job.Copy("x");
+  workspace.job_arena.Copy("x");
   EXPECT_FALSE(workspace.error.ok());
 }
 

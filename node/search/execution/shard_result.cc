@@ -9,10 +9,12 @@
 namespace slotmesh::node::search {
 namespace {
 
+// Most results are small, so the first part starts small. A part ends after the record that reaches
+// the second size.
 constexpr size_t kFirstPartBytes = 4 << 10;
 constexpr size_t kResultPartBytes = 60 << 10;
 
-// Its size is constant.
+// Its size is constant, so Finish() can overwrite the placeholder at the start of the result.
 std::string ResultHead(uint64_t matches, uint64_t records) {
   std::string head;
   AppendCell(&head, Cell::Count(matches));
@@ -28,6 +30,7 @@ ResultWriter::ResultWriter(FirstError& error) : error_(error) {
 
 void ResultWriter::Add(ConstRow record) {
   if (result_.parts.back().size() >= kResultPartBytes) {
+    // With its terminator the string takes 64 KiB, which leaves room for the last record.
     result_.parts.emplace_back().reserve(kResultPartBytes + kFirstPartBytes - 1);
   }
   for (const Cell& cell : record) {
@@ -65,7 +68,8 @@ bool ResultReader::Next(Row record) {
 bool ResultReader::Read(Row record) {
   std::vector<std::string>& parts = result_.parts;
   while (part_ < parts.size() && offset_ == parts[part_].size()) {
-    std::string().swap(parts[part_++]);
+    std::string().swap(parts[part_]);  // Frees the part, while the reply grows.
+    ++part_;
     offset_ = 0;
   }
   if (part_ == parts.size()) return false;
@@ -86,6 +90,7 @@ std::string EncodeStatistics(const TextStatistics& statistics) {
 
 bool AddStatistics(std::string_view encoded, TextStatistics* sum) {
   const std::optional<uint64_t> size = TakeVarint(&encoded);
+  // Each frequency takes a byte or more, which bounds the allocation below.
   if (!size || *size > encoded.size()) return false;
   if (sum->frequencies.empty()) sum->frequencies.resize(*size);
   bool ok = sum->frequencies.size() == *size;

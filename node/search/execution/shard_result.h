@@ -2,7 +2,7 @@
 // node and a cluster take the same path.
 //
 // The bytes are encoded cells (cell.h): the number of matches, the number of records, and the
-// records. The request decides what a record is: a row, a Grouper::Record, or the figures of
+// records. The request decides what a record is: a row, a Grouper::Record, or the IndexStats of
 // FT.INFO. The columns and steps that a request is parsed into are therefore part of the protocol
 // between nodes. Thread-compatible.
 #ifndef SLOTMESH_NODE_SEARCH_EXECUTION_SHARD_RESULT_H_

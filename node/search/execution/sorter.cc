@@ -7,6 +7,7 @@
 namespace slotmesh::node::search {
 
 void Sorter::Add(ConstRow row, Budget&) {
+  // Once the heap is full, most rows fail on their first key, without being encoded.
   if (step_.end == 0 || IsBeyondBound(row)) return;
   encoded_.clear();
   AppendRank(&encoded_, row, step_.keys);
@@ -22,13 +23,15 @@ void Sorter::Add(ConstRow row, Budget&) {
     AppendCell(&encoded_, cell);
   }
   if (encoded_.size() > packed.capacity) {
+    // The arena never frees, so doubling bounds what the outgrown blocks waste.
     packed.capacity = std::max(encoded_.size(), 2 * packed.capacity);
-    packed.bytes = static_cast<char*>(workspace_.of_job.allocate(packed.capacity, 1));
+    packed.bytes = static_cast<char*>(workspace_.job_arena.allocate(packed.capacity, 1));
   }
   encoded_.copy(packed.bytes, encoded_.size());
   top_.Add(packed);
   workspace_.error.CheckLimit(top_.size(), kRowsMax, "rows");
   if (!top_.full() || step_.keys.empty()) return;
+  // Cells have variable sizes, so those before the first key's column are decoded too.
   std::string_view cells = top_.worst().cells();
   for (ColumnId i = 0; i <= step_.keys[0].column; ++i) CHECK(TakeCell(&cells, &bound_));
 }

@@ -1,5 +1,5 @@
-// Keeps the rows before the end of a SortStep, and returns them in order. The caller skips those
-// before its beginning. Thread-compatible, and borrows its arguments.
+// Keeps the first SortStep::end rows in a heap, and returns them in order. The caller skips the
+// rows before SortStep::begin. Thread-compatible, and borrows its arguments.
 #ifndef SLOTMESH_NODE_SEARCH_EXECUTION_SORTER_H_
 #define SLOTMESH_NODE_SEARCH_EXECUTION_SORTER_H_
 

@@ -34,8 +34,10 @@ class TopHeap {
   // Visits the items in ascending order. No Add() may follow.
   template <typename Visit>
   bool Drain(Budget& budget, const Visit& visit) {
+    // Unlike std::sort, a heap sort can pause after each item.
     while (unsorted_ > 1) {
-      std::pop_heap(items_.begin(), items_.begin() + unsorted_--);
+      std::pop_heap(items_.begin(), items_.begin() + unsorted_);
+      --unsorted_;
       if (!budget.Spend(kPopNanos)) return false;
     }
     while (visited_ < size()) {
@@ -51,6 +53,7 @@ class TopHeap {
   static constexpr size_t kGrowth = 16;
   static constexpr int64_t kPopNanos = 200;
 
+  // Sifts the item down from the root, which saves a push after std::pop_heap.
   void ReplaceWorst(const Item& item) {
     size_t hole = 0;
     for (size_t child = 1; child < unsorted_; child = 2 * hole + 1) {

@@ -51,13 +51,13 @@ class RowArena final : public std::pmr::memory_resource {
 
 struct Workspace {
   void EndRow() {
-    of_row.Clear();
+    row_arena.Clear();
     computed_bytes = 0;
   }
 
   FirstError error;
-  RowArena of_job{error};
-  RowArena of_row{error};
+  RowArena job_arena{error};
+  RowArena row_arena{error};
   size_t computed_bytes = 0;  // For kComputedBytesMax.
 };
 

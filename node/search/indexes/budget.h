@@ -1,4 +1,9 @@
-// The time of one slice of work. Jobs estimate their costs, so that the clock is read rarely.
+// The time of one slice of work (node/search/local/scheduler.h).
+//
+// Reading the clock for each document would cost as much as the work. A job therefore reports
+// estimates of its work, and the budget reads the clock only when they add up to an interval. The
+// numbers that are passed to Spend() are rough nanoseconds, and affect only how soon the end of a
+// slice is noticed.
 //
 // A job's method that takes a budget makes some progress, and returns true once the job is done.
 // Thread-compatible.

@@ -27,6 +27,7 @@ std::optional<double> ParsePlace(std::string_view text) {
   size_t cut = text.find(',');
   if (cut == std::string_view::npos) cut = text.find(' ');
   if (cut == std::string_view::npos) return std::nullopt;
+  // A half that is no number becomes infinite, which is no valid place.
   const GeoPoint place = {ParseTrimmed(text.substr(0, cut)).value_or(INFINITY),
                           ParseTrimmed(text.substr(cut + 1)).value_or(INFINITY)};
   return IsValidPlace(place) ? std::optional<double>(GeoNumber(place)) : std::nullopt;
@@ -118,7 +119,8 @@ bool ContentReader::ReadField(const Entry& entry, UnixMillis now, Source& source
     const auto add = [&](json::View value, json::Location) {
       out->is_present = true;
       content_.bytes += value.bytes();
-      return fits = content_.bytes <= kContentBytesMax && AddJson(source.field, value, out);
+      fits = content_.bytes <= kContentBytesMax && AddJson(source.field, value, out);
+      return fits;
     };
     return json::Select(root.view(), source.path.query(), &steps, add).ok() && fits;
   }
@@ -135,15 +137,19 @@ bool ContentReader::ReadField(const Entry& entry, UnixMillis now, Source& source
 void ContentReader::AddToFingerprint(const FieldContent& field) {
   uint64_t& hash = content_.fingerprint;
   for (const std::string_view text : field.texts) hash = HashBytes(text, hash);
+  // This also runs for a field without values, so a text that moves to the next field changes the
+  // hash. The seed tells a missing field from an empty one.
   hash = HashBytes(field.vectors.empty() ? BytesOf(field.numbers) : BytesOf(field.vectors),
                    hash + 1 + field.is_present);
 }
 
 absl::Status ContentReader::Read(const Entry& entry, UnixMillis now) {
-  content_.bytes = content_.fingerprint = 0;
+  content_.bytes = 0;
+  content_.fingerprint = 0;
   content_.expiry = entry.expiry();
   for (size_t i = 0; i < content_.fields.size(); ++i) {
     const Field& field = definition_.fields[i];
+    // A bad value keeps the whole document out of the index, unless its field is NOINDEX.
     if (!ReadField(entry, now, sources_[i], &content_.fields[i]) && !field.no_index) {
       return absl::InvalidArgumentError(
           content_.bytes > kContentBytesMax
@@ -154,6 +160,7 @@ absl::Status ContentReader::Read(const Entry& entry, UnixMillis now) {
   }
   content_.score = definition_.default_score;
   if (definition_.score_field.empty()) return absl::OkStatus();
+  // A missing or bad score is no error, and leaves the default.
   FieldContent score;
   ReadField(entry, now, sources_.back(), &score);
   if (!score.numbers.empty() && std::abs(score.numbers[0]) <= FLT_MAX)

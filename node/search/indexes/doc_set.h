@@ -51,11 +51,16 @@ class Bitmap {
   size_t Next(size_t id) const {
     if (id >= kSegmentDocsMax) return kSegmentDocsMax;
     if (const uint64_t rest = Word(id / 64) >> id % 64) return id + std::countr_zero(rest);
-    const size_t from = id / 64 + 1;
-    for (uint64_t mask = -Bit(from), i = from / 64; i < summary_.size(); ++i, mask = UINT64_MAX) {
-      if ((summary_[i] & mask) == 0) continue;
-      const size_t word = i * 64 + std::countr_zero(summary_[i] & mask);
-      return word * 64 + std::countr_zero(words_[word]);
+    // The summary finds the next word that has members. In its first element, the mask hides the
+    // words up to that of `id`.
+    const size_t first_word = id / 64 + 1;
+    uint64_t mask = UINT64_MAX << first_word % 64;
+    for (size_t i = first_word / 64; i < summary_.size(); ++i) {
+      if (const uint64_t marked = summary_[i] & mask; marked != 0) {
+        const size_t word = i * 64 + std::countr_zero(marked);
+        return word * 64 + std::countr_zero(words_[word]);
+      }
+      mask = UINT64_MAX;
     }
     return kSegmentDocsMax;
   }
@@ -105,12 +110,14 @@ class Bitmap {
 
   uint64_t Word(size_t i) const { return (summary_[i / 64] & Bit(i)) != 0 ? words_[i] : 0; }
   void SetBits(size_t i, uint64_t bits) {
+    // The words are not cleared, because Word() reads only those that the summary marks.
     if (words_ == nullptr) words_ = std::make_unique_for_overwrite<uint64_t[]>(kWords);
     words_[i] = Word(i) | bits;
     summary_[i / 64] |= Bit(i);
   }
   void KeepBits(size_t i, uint64_t bits) {
-    if ((words_[i] &= bits) == 0) summary_[i / 64] &= ~Bit(i);
+    words_[i] &= bits;
+    if (words_[i] == 0) summary_[i / 64] &= ~Bit(i);
   }
 
   Summary summary_ = {};

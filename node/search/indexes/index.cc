@@ -52,6 +52,8 @@ void Index::Update(std::string_view key, int slot, const Entry* entry, UnixMilli
     return;
   }
   const Content& content = reader_.content();
+  // A write to fields outside the schema leaves the document as it is. In a sparse segment it is
+  // appended all the same, which is how compaction moves it out.
   const auto is_current = [&](DocId doc) {
     const Segment& segment = *segments_[SegmentOf(doc)];
     const DocInfo& info = segment.InfoOf(LocalOf(doc));
@@ -61,15 +63,16 @@ void Index::Update(std::string_view key, int slot, const Entry* entry, UnixMilli
   const DocId doc = old.has_value() && is_current(*old) ? *old : Append(name, slot);
   SetExpiry(doc, content.expiry);
   if (doc != old) {
+    // Put() hands unchanged vectors to the new id, which saves linking them again.
     for (size_t i = 0; i < vectors_.size(); ++i) {
       if (vectors_[i] != nullptr) vectors_[i]->Put(doc, content.fields[i].vectors, old);
     }
-    if (old.has_value()) Unlist(name, *old);
+    if (old.has_value()) RemoveExceptVectors(name, *old);
   }
   budget.Spend(kNanosPerByte * content.bytes);
 }
 
-bool Index::Describes(const Entry& entry, UnixMillis now) const {
+bool Index::IsUpToDate(const Entry& entry, UnixMillis now) const {
   const std::optional<DocId> doc = Find(HashedName(entry.key()));
   return doc.has_value() && reader_.HasRightType(entry) && reader_.Read(entry, now).ok() &&
          segments_[SegmentOf(*doc)]->InfoOf(LocalOf(*doc)).fingerprint ==
@@ -79,6 +82,7 @@ bool Index::Describes(const Entry& entry, UnixMillis now) const {
 size_t Index::OpenSegment() {
   if (!segments_.empty() && segments_[newest_] != nullptr && segments_[newest_]->is_open())
     return newest_;
+  // The number of a retired segment is reused, so that ids stay dense.
   newest_ = std::find(segments_.begin(), segments_.end(), nullptr) - segments_.begin();
   segments_.resize(std::max(segments_.size(), newest_ + 1));
   segments_[newest_] = std::make_unique<Segment>(*definition_);
@@ -95,7 +99,7 @@ DocId Index::Append(const HashedName& key, int slot) {
   return doc;
 }
 
-void Index::Unlist(const HashedName& key, DocId doc) {
+void Index::RemoveExceptVectors(const HashedName& key, DocId doc) {
   std::unique_ptr<Segment>& segment = segments_[SegmentOf(doc)];
   const slots::Slot slot = segment->SlotOf(LocalOf(doc));
   SetExpiry(doc, kNoExpiry);
@@ -110,7 +114,7 @@ void Index::Remove(const HashedName& key, DocId doc) {
   for (const auto& vectors : vectors_) {
     if (vectors != nullptr) vectors->Remove(doc);
   }
-  Unlist(key, doc);
+  RemoveExceptVectors(key, doc);
 }
 
 void Index::SetExpiry(DocId doc, UnixMillis expiry) {
@@ -143,6 +147,7 @@ bool Index::RemoveSlots(const slots::SlotSet& slots, DocId* cursor, Budget& budg
   while (SegmentOf(*cursor) < segments_.size()) {
     const Segment* const segment = segments_[SegmentOf(*cursor)].get();
     const size_t local = segment ? segment->live().Next(LocalOf(*cursor)) : kSegmentDocsMax;
+    // If the segment has no further document, this is the first id of the next one.
     *cursor = MakeDocId(SegmentOf(*cursor), local);
     if (local == kSegmentDocsMax) continue;
     const bool leaves = slots.Contains(segment->SlotOf(local));
@@ -154,7 +159,7 @@ bool Index::RemoveSlots(const slots::SlotSet& slots, DocId* cursor, Budget& budg
 }
 
 bool Index::FreeRetired(Budget& budget) {
-  while (!retired_.empty() && retired_.back()->Dismantle(budget)) retired_.pop_back();
+  while (!retired_.empty() && retired_.back()->FreeInSlices(budget)) retired_.pop_back();
   return retired_.empty();
 }
 
@@ -164,7 +169,7 @@ bool Index::Maintain(Budget& budget) {
          });
 }
 
-bool Index::Dismantle(Budget& budget) {
+bool Index::FreeInSlices(Budget& budget) {
   for (auto& segment : std::exchange(segments_, {})) {
     if (segment != nullptr) retired_.push_back(std::move(segment));
   }
@@ -173,25 +178,24 @@ bool Index::Dismantle(Budget& budget) {
     if (!budget.Spend(20)) return false;
   }
   return FreeRetired(budget) && std::ranges::all_of(vectors_, [&](const auto& vectors) {
-           return vectors == nullptr || vectors->Dismantle(budget);
+           return vectors == nullptr || vectors->FreeInSlices(budget);
          });
 }
 
-IndexFigures Index::Figures() const {
-  IndexFigures figures = failures_;
-  figures.documents = size_;
+IndexStats Index::Stats() const {
+  IndexStats stats = failures_;
+  stats.documents = size_;
   for (FieldId id = 0; id < vectors_.size(); ++id) {
-    if (vectors_[id] != nullptr) figures.unlinked_vectors += vectors_[id]->unlinked();
+    if (vectors_[id] != nullptr) stats.unlinked_vectors += vectors_[id]->link_backlog();
     for (const auto& segment : segments_) {
       if (segment == nullptr) continue;
       const FieldIndex& field = segment->field(id);
-      figures.records +=
-          field.terms ? field.terms->occurrences() : field.numbers.ascending().size();
+      stats.records += field.terms ? field.terms->occurrences() : field.numbers.ascending().size();
       if (definition_->fields[id].type == FieldType::kText)
-        figures.terms += field.terms->terms().names().size();
+        stats.terms += field.terms->terms().names().size();
     }
   }
-  return figures;
+  return stats;
 }
 
 size_t Index::MemoryUsage() const {
@@ -215,6 +219,7 @@ size_t Index::GarbageBytes() const {
   for (const auto& segment : retired_) bytes += segment->MemoryUsage();
   for (const auto& segment : segments_) {
     if (segment == nullptr || segment->live_count() == segment->size()) continue;
+    // This assumes that removed documents have the mean size of their segment.
     bytes += segment->MemoryUsage() * (segment->size() - segment->live_count()) / segment->size();
   }
   return bytes;

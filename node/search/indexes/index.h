@@ -1,5 +1,11 @@
 // One index of one database on this node.
 //
+// No step on an index may stall the engine thread, however large the index is. Its documents
+// therefore lie in *segments* of bounded size (segment.h), each with its own terms and postings. A
+// changed document is appended to the newest segment, and its old version is only marked as
+// removed. *Compaction* frees a segment that is mostly garbage by indexing its remaining keys
+// again. Vectors are kept apart, with one VectorIndex for each field across all segments.
+//
 // Engine thread only. The owner reports each changed key. It calls no method that changes the index
 // while a Matcher of it exists, so a query in slices sees one state.
 #ifndef SLOTMESH_NODE_SEARCH_INDEXES_INDEX_H_
@@ -27,7 +33,7 @@
 namespace slotmesh::node::search {
 
 // For FT.INFO. All but the two texts add up across shards.
-struct IndexFigures {
+struct IndexStats {
   uint64_t documents = 0;
   uint64_t terms = 0;
   uint64_t records = 0;
@@ -58,10 +64,10 @@ class Index {
   // Links vectors and frees memory. Queries need not wait for it.
   bool Maintain(Budget& budget);
   // Frees nearly all memory. Only this and the destructor may follow.
-  bool Dismantle(Budget& budget);
+  bool FreeInSlices(Budget& budget);
 
   // True if the entry's key is a document, and its indexed fields have not changed since.
-  bool Describes(const Entry& entry, UnixMillis now) const;
+  bool IsUpToDate(const Entry& entry, UnixMillis now) const;
   std::string_view KeyOf(DocId doc) const { return segments_[SegmentOf(doc)]->KeyOf(LocalOf(doc)); }
   // The first number of a NUMERIC field, or NaN.
   double NumberOf(DocId doc, FieldId field) const {
@@ -73,7 +79,7 @@ class Index {
     if (!index.has_sort_text.Contains(LocalOf(doc))) return std::nullopt;
     return index.sort_texts[LocalOf(doc)];
   }
-  IndexFigures Figures() const;
+  IndexStats Stats() const;
   // The time grows with the number of segments and fields.
   size_t MemoryUsage() const;
   // An estimate of the part of that which compaction and Maintain() will free.
@@ -91,16 +97,17 @@ class Index {
   std::optional<DocId> Find(const HashedName& key) const;
 
  private:
-  // With this many tables, one of them grows within a millisecond.
+  // A hash table cannot pause while it grows. With 256 tables for the keys, one of them grows
+  // within a millisecond.
   static constexpr int kKeyTableBits = 8;
   static size_t TableOf(const HashedName& key) { return key.hash >> (64 - kKeyTableBits); }
 
   // Returns false if the key is no document.
   bool ReadContent(std::string_view key, const Entry* entry, UnixMillis now);
+  // Returns the number of the segment that takes new documents, and creates one if needed.
   size_t OpenSegment();
   DocId Append(const HashedName& key, int slot);
-  // Removes all of a document but its vectors.
-  void Unlist(const HashedName& key, DocId doc);
+  void RemoveExceptVectors(const HashedName& key, DocId doc);
   void Remove(const HashedName& key, DocId doc);
   void SetExpiry(DocId doc, UnixMillis expiry);
   bool FreeRetired(Budget& budget);
@@ -111,7 +118,7 @@ class Index {
 
   std::vector<std::unique_ptr<Segment>> segments_;
   size_t newest_ = 0;
-  std::vector<std::unique_ptr<Segment>> retired_;
+  std::vector<std::unique_ptr<Segment>> retired_;  // Empty ones, which Maintain() frees in slices.
   std::vector<std::unique_ptr<VectorIndex>> vectors_;  // By field. Null for other types.
 
   size_t size_ = 0;
@@ -119,7 +126,7 @@ class Index {
   absl::btree_set<std::pair<UnixMillis, DocId>> expiries_;
   absl::flat_hash_map<slots::Slot, uint32_t> docs_per_slot_;
   slots::SlotSet used_slots_;
-  IndexFigures failures_;  // Only the fields about failures are set.
+  IndexStats failures_;  // Only the fields about failures are set.
 };
 
 }  // namespace slotmesh::node::search

@@ -42,7 +42,8 @@ struct HashedName {
   uint64_t hash;
 };
 
-// Finds the numbers of strings that are stored elsewhere. Growing reads none of the strings.
+// Finds the numbers of strings that are stored elsewhere. Each row keeps 32 bits of its string's
+// hash as a tag, so growing reads none of the strings.
 class NameTable {
  public:
   // `name_of` returns the string of a number.
@@ -56,6 +57,7 @@ class NameTable {
   void Insert(const HashedName& name, uint32_t id) { rows_.insert(Row{Tag(name), id}); }
   void Erase(const HashedName& name, uint32_t id) {
     rows_.erase(Row{Tag(name), id});
+    // The table does not shrink by itself.
     if (rows_.size() < rows_.capacity() / 8) rows_.rehash(0);
   }
 

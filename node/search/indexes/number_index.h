@@ -24,6 +24,7 @@ class NumberIndex {
   // True if FirstOf() covers all numbers.
   bool is_single_valued() const { return is_single_valued_; }
   size_t MemoryUsage() const {
+    // This assumes that the nodes of the tree are three quarters full.
     return ascending_.size() * sizeof(Posting) * 4 / 3 + firsts_.capacity() * sizeof(double);
   }
 

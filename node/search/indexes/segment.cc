@@ -9,7 +9,8 @@
 namespace slotmesh::node::search {
 namespace {
 
-// At these sizes, growing or freeing one container takes about a millisecond.
+// A segment closes when one of its containers reaches its limit. At these sizes, growing or freeing
+// one container takes about a millisecond.
 constexpr size_t kNameBytesMax = 4 << 20;
 constexpr size_t kTermsMax = 200'000;
 constexpr size_t kOccurrencesMax = 4 << 20;
@@ -51,6 +52,7 @@ size_t AddWords(const Field& field, std::string_view text, LocalId doc, Analyzer
     const HashedName name(word);
     std::optional<TermId> term = index.terms().Find(name);
     if (!term.has_value()) {
+      // A known term is no stop word, so only new words need this test.
       if (analyzer.stop_words.Contains(word)) return;
       term = index.FindOrAdd(name, field.no_stem ? nullptr : &analyzer.stemmer);
     }
@@ -97,6 +99,7 @@ LocalId Segment::Add(std::string_view key, int slot, const Content& content, Ana
         AddTags(field, values.texts[value], doc, *index.terms);
         continue;
       }
+      // The separator keeps a phrase from spanning two values of a JSON array.
       if (value > 0) index.terms->AppendToText(kNoTerm);
       length += field.weight * AddWords(field, values.texts[value], doc, analyzer, *index.terms);
     }
@@ -119,12 +122,14 @@ void Segment::Remove(LocalId doc) {
   live_.Remove(doc);
   --live_count_;
   live_length_ -= docs_[doc].length;
+  // Compaction needs a closed segment, or it would append to the one that it empties.
   if (2 * live_count_ < size() && added_bytes_ >= kSparseBytesMin) is_open_ = false;
 }
 
-bool Segment::Dismantle(Budget& budget) {
+bool Segment::FreeInSlices(Budget& budget) {
   while (!fields_.empty()) {
-    if (fields_.back().terms != nullptr && !fields_.back().terms->Dismantle(budget)) return false;
+    if (fields_.back().terms != nullptr && !fields_.back().terms->FreeInSlices(budget))
+      return false;
     fields_.pop_back();
     if (!budget.Spend(size())) return false;
   }

@@ -67,7 +67,7 @@ class Segment {
   void Remove(LocalId doc);
   void SetExpiry(LocalId doc, UnixMillis expiry) { docs_[doc].expiry = expiry; }
   // Frees the memory. Only this, MemoryUsage() and the destructor may follow.
-  bool Dismantle(Budget& budget);
+  bool FreeInSlices(Budget& budget);
 
  private:
   const Definition& definition_;

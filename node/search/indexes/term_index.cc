@@ -1,7 +1,6 @@
 #include "node/search/indexes/term_index.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace slotmesh::node::search {
 
@@ -14,6 +13,7 @@ void TermIndex::FindInflections(const HashedName& stem, TermIds* terms) const {
 }
 
 size_t TermIndex::MemoryUsage() const {
+  // In units of a TermId. The tree is taken as two thirds full, and a unit of text is half an id.
   const size_t ids = alphabetical_.size() * 3 / 2 + first_of_stem_.capacity() +
                      next_of_same_stem_.capacity() + texts_.size() / 2 + text_starts_.capacity();
   return sizeof(*this) + terms_.MemoryUsage() + stems_.MemoryUsage() + ids * sizeof(TermId) +
@@ -22,7 +22,7 @@ size_t TermIndex::MemoryUsage() const {
 
 TermId TermIndex::FindOrAdd(const HashedName& term, Stemmer* stemmer) {
   const TermId id = terms_.FindOrAdd(term);
-  if (id < postings_.size()) return id;
+  if (id < postings_.size()) return id;  // The term is known.
   postings_.emplace_back();
   alphabetical_.insert(id);
   const std::string_view stem = stemmer == nullptr ? term.text : stemmer->Stem(term.text);
@@ -30,7 +30,8 @@ TermId TermIndex::FindOrAdd(const HashedName& term, Stemmer* stemmer) {
   const uint32_t stem_id = stems_.FindOrAdd(HashedName(stem));
   first_of_stem_.resize(stems_.names().size(), kNoTerm);
   next_of_same_stem_.resize(id + 1);
-  next_of_same_stem_[id] = std::exchange(first_of_stem_[stem_id], id);
+  next_of_same_stem_[id] = first_of_stem_[stem_id];
+  first_of_stem_[stem_id] = id;
   return id;
 }
 
@@ -39,13 +40,14 @@ void TermIndex::AddOccurrence(TermId term, LocalId doc) {
   const auto allocated = [&] {
     return postings.size() > kInlinePostings ? postings.capacity() : 0;
   };
+  // Counting here spares MemoryUsage() a walk over all terms.
   const size_t before = allocated();
   postings.push_back(doc);
   posting_bytes_ += (allocated() - before) * sizeof(LocalId);
   ++occurrences_;
 }
 
-bool TermIndex::Dismantle(Budget& budget) {
+bool TermIndex::FreeInSlices(Budget& budget) {
   const auto shorten = [](auto& items, size_t count) {
     items.resize(items.size() - std::min(items.size(), count));
   };

@@ -23,7 +23,8 @@ namespace slotmesh::node::search {
 
 using TermId = uint32_t;
 using TermIds = absl::InlinedVector<TermId, 4>;
-// In a document's text, it separates the values of a JSON array.
+// In a document's text, it separates the values of a JSON array. It is the largest id that
+// TermIndex::Text can hold.
 inline constexpr TermId kNoTerm = (1 << 28) - 1;
 
 class TermIndex {
@@ -36,15 +37,21 @@ class TermIndex {
 
     const NameList* names;
   };
-  // A document's terms in order. A term takes one unit, or two from kLongTerm on.
+  // A document's terms in order, in units of 16 bits. A term below kLongTerm takes one unit, which
+  // halves the memory of most texts. Any other takes two: kLongTerm plus its upper 12 bits, and
+  // then its lower 16.
   struct Text {
     static constexpr TermId kLongTerm = 0xf000;
 
     // REQUIRES: units > 0.
     TermId Take() {
       const TermId first = *next++;
-      units -= first < kLongTerm ? 1 : 2;
-      return first < kLongTerm ? first : (first - kLongTerm) << 16 | *next++;
+      if (first < kLongTerm) {
+        units -= 1;
+        return first;
+      }
+      units -= 2;
+      return (first - kLongTerm) << 16 | *next++;
     }
 
     std::deque<uint16_t>::const_iterator next;
@@ -79,7 +86,7 @@ class TermIndex {
   void EndText() { text_starts_.push_back(texts_.size()); }
 
   // Frees the many small allocations. Only this, MemoryUsage() and the destructor may follow.
-  bool Dismantle(Budget& budget);
+  bool FreeInSlices(Budget& budget);
 
  private:
   static constexpr size_t kInlinePostings = 8;
@@ -91,7 +98,7 @@ class TermIndex {
   size_t occurrences_ = 0;
 
   Dictionary stems_;
-  std::vector<TermId> first_of_stem_;
+  std::vector<TermId> first_of_stem_;      // By stem: the head of a linked list of its terms.
   std::vector<TermId> next_of_same_stem_;  // By term. kNoTerm ends the list.
 
   std::deque<uint16_t> texts_;

@@ -47,7 +47,7 @@ VectorIndex::VectorIndex(const VectorOptions& options)
       graph_(GraphShapeOf(options), VectorGraph::Linking::kSparse) {}
 
 VectorIndex::~VectorIndex() {
-  for (VectorNode* node : loose_) VectorNode::Free(node);
+  for (VectorNode* node : unlinked_) VectorNode::Free(node);
   for (VectorNode* node : released_) VectorNode::Free(node);
 }
 
@@ -75,10 +75,11 @@ void VectorIndex::Put(DocId doc, absl::Span<const float> vectors, std::optional<
   for (size_t i = 0; i < nodes.size(); ++i) {
     const VectorView vector = Encode(vectors.subspan(i * dimensions, dimensions), &buffer);
     if (i < former.size() && HasVector(*former[i], vector)) {
+      // The vector is unchanged, so its node keeps its links.
       std::swap(nodes[i], former[i]);
       Transfer(nodes[i], *previous, doc);
     } else {
-      nodes[i] = NewLoose(vector);
+      nodes[i] = NewUnlinked(vector);
       nodes[i]->set_label(doc);
     }
   }
@@ -125,50 +126,52 @@ VectorIndex::Nodes VectorIndex::Detach(DocId doc) {
 
 // --- Nodes ---
 
-VectorNode* VectorIndex::NewLoose(const VectorView& vector) {
+VectorNode* VectorIndex::NewUnlinked(const VectorView& vector) {
   const int level = has_graph_ ? graph_.DrawLevel(levels_) : 0;
   VectorNode* const node = VectorNode::New(shape(), vector, level, /*name=*/{});
   bytes_ += node->MemoryUsage(shape());
-  node->number = loose_.size();
-  loose_.push_back(node);
+  node->number = unlinked_.size();
+  unlinked_.push_back(node);
   return node;
 }
 
-bool VectorIndex::IsLoose(const VectorNode* node) const {
-  return node->number < loose_.size() && loose_[node->number] == node;
+bool VectorIndex::IsUnlinked(const VectorNode* node) const {
+  return node->number < unlinked_.size() && unlinked_[node->number] == node;
 }
 
-void VectorIndex::EraseLoose(const VectorNode* node) {
-  loose_.back()->number = node->number;
-  loose_[node->number] = loose_.back();
-  loose_.pop_back();
+void VectorIndex::EraseUnlinked(const VectorNode* node) {
+  unlinked_.back()->number = node->number;
+  unlinked_[node->number] = unlinked_.back();
+  unlinked_.pop_back();
 }
 
 bool VectorIndex::HasVector(const VectorNode& node, const VectorView& vector) const {
   return std::memcmp(node.vector().bytes, vector.bytes, shape().vector_bytes()) == 0;
 }
 
-VectorIndex::Sharers::const_iterator VectorIndex::FirstSharer(const VectorNode* node) const {
-  const auto first = sharers_.lower_bound({node, 0});
-  return first != sharers_.end() && first->first == node ? first : sharers_.end();
+VectorIndex::Duplicates::const_iterator VectorIndex::FirstDuplicate(const VectorNode* node) const {
+  const auto first = duplicates_.lower_bound({node, 0});
+  return first != duplicates_.end() && first->first == node ? first : duplicates_.end();
 }
 
 void VectorIndex::Transfer(VectorNode* node, DocId from, DocId to) {
   if (node->label() == from) return node->set_label(to);
-  sharers_.erase(sharers_.find({node, from}));
-  sharers_.emplace(node, to);
+  duplicates_.erase(duplicates_.find({node, from}));
+  duplicates_.emplace(node, to);
 }
 
 void VectorIndex::Discard(VectorNode* node, DocId doc) {
-  if (IsLoose(node)) {
+  // An unlinked node can be freed at once. A node of the graph passes to a duplicate if it has one,
+  // and otherwise waits for StepRemoval().
+  if (IsUnlinked(node)) {
     if (insertion_ && insertion_->node() == node) insertion_.reset();
-    EraseLoose(node);
+    EraseUnlinked(node);
     Free(node);
   } else if (node->label() != doc) {
-    sharers_.erase(sharers_.find({node, doc}));
-  } else if (const auto heir = FirstSharer(node); heir != sharers_.end()) {
-    node->set_label(heir->second);
-    sharers_.erase(heir);
+    duplicates_.erase(duplicates_.find({node, doc}));
+  } else if (const auto successor = FirstDuplicate(node); successor != duplicates_.end()) {
+    node->set_label(successor->second);
+    duplicates_.erase(successor);
   } else {
     node->set_label(kRemoved);
     removed_.push_back(node);
@@ -184,7 +187,7 @@ bool VectorIndex::ShareEqualNode(VectorNode* copy, absl::Span<const VectorGraph:
     const DocId doc = copy->label();
     Nodes& nodes = pages_[doc / kPageDocs]->docs[doc % kPageDocs];
     std::replace(nodes.begin(), nodes.end(), copy, node);
-    sharers_.emplace(node, doc);
+    duplicates_.emplace(node, doc);
     Free(copy);
     return true;
   }
@@ -201,11 +204,13 @@ void VectorIndex::Free(VectorNode* node) {
 
 bool VectorIndex::Maintain(Budget& budget) {
   const auto is_done = [this] {
-    return unlinked() == 0 && removed_.empty() && larger_table_.empty();
+    return link_backlog() == 0 && removed_.empty() && larger_table_.empty();
   };
   for (bool has_time = true; has_time && !is_done();) {
+    // A removal changes the graph, so it must wait for an insertion or a growth that is under way.
+    // A full table grows in steps here, because an insertion would copy it at once.
     if (!removed_.empty() && !insertion_ && larger_table_.empty()) {
-      has_time = budget.Spend(UnlinkOne());
+      has_time = budget.Spend(StepRemoval());
     } else if (graph_.size() >= std::max(graph_.table().capacity(), kTableEntriesPerStep)) {
       has_time = budget.Spend(StepGrowth());
     } else {
@@ -217,9 +222,10 @@ bool VectorIndex::Maintain(Budget& budget) {
 
 int64_t VectorIndex::StepInsertion() {
   const size_t neighbours = shape().room(0);
-  if (!insertion_) insertion_.emplace(graph_, loose_.back(), ef_construction_);
+  if (!insertion_) insertion_.emplace(graph_, unlinked_.back(), ef_construction_);
   if (insertion_->Step()) return NanosOf(neighbours);
-  EraseLoose(insertion_->node());
+  // The insertion has found the nearest nodes. An equal vector would be among them.
+  EraseUnlinked(insertion_->node());
   if (!ShareEqualNode(insertion_->node(), insertion_->nearest())) insertion_->Finish();
   insertion_.reset();
   return NanosOf(neighbours * neighbours);
@@ -234,7 +240,7 @@ int64_t VectorIndex::StepGrowth() {
   return kTableStepNanos;
 }
 
-int64_t VectorIndex::UnlinkOne() {
+int64_t VectorIndex::StepRemoval() {
   Free(graph_.Remove(removed_.back()->number));
   removed_.pop_back();
   if (graph_.size() == 0) graph_.set_table({});
@@ -242,19 +248,20 @@ int64_t VectorIndex::UnlinkOne() {
   return NanosOf(neighbours * neighbours);
 }
 
-bool VectorIndex::Dismantle(Budget& budget) {
+bool VectorIndex::FreeInSlices(Budget& budget) {
   insertion_.reset();
   if (graph_.size() > 0) released_ = graph_.Release();
   do {
+    // `released_` has these nodes too, so only their list shrinks here.
     if (!removed_.empty()) removed_.pop_back();
     if (!released_.empty()) {
       Free(released_.back());
       released_.pop_back();
-    } else if (!loose_.empty()) {
-      Free(loose_.back());
-      loose_.pop_back();
-    } else if (!sharers_.empty()) {
-      sharers_.erase(sharers_.begin());
+    } else if (!unlinked_.empty()) {
+      Free(unlinked_.back());
+      unlinked_.pop_back();
+    } else if (!duplicates_.empty()) {
+      duplicates_.erase(duplicates_.begin());
     } else if (!pages_.empty()) {
       if (pages_.back() != nullptr) bytes_ -= RoundToSizeClass(sizeof(Page));
       pages_.pop_back();
@@ -266,10 +273,10 @@ bool VectorIndex::Dismantle(Budget& budget) {
 }
 
 size_t VectorIndex::MemoryUsage() const {
-  const size_t pointers = graph_.table().capacity() + larger_table_.capacity() + loose_.size() +
+  const size_t pointers = graph_.table().capacity() + larger_table_.capacity() + unlinked_.size() +
                           removed_.size() + pages_.capacity();
   return sizeof(*this) + bytes_ + pointers * sizeof(void*) +
-         sharers_.size() * sizeof(Sharers::value_type);
+         duplicates_.size() * sizeof(Duplicates::value_type);
 }
 
 void VectorIndex::CheckInvariants() const {
@@ -279,8 +286,8 @@ void VectorIndex::CheckInvariants() const {
   for (DocId doc = 0; doc < pages_.size() * kPageDocs; ++doc) {
     docs += NodesOf(doc).empty() ? 0 : 1;
     for (const VectorNode* node : NodesOf(doc)) {
-      CHECK(node->label() == doc || sharers_.contains({node, doc}));
-      CHECK(IsLoose(node) || &graph_.at(node->number) == node);
+      CHECK(node->label() == doc || duplicates_.contains({node, doc}));
+      CHECK(IsUnlinked(node) || &graph_.at(node->number) == node);
       ++vectors;
     }
   }

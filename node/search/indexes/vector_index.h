@@ -1,9 +1,10 @@
 // The vectors of one field, as 32-bit floats. VectorSearch (vector_search.h) queries them.
 //
-// A new vector is loose: it has no links, and searches measure it directly. In a FLAT index it
-// stays so. In an HNSW index, Maintain() links it into the graph. A removed vector of the graph
-// loses its document at once, and guides searches until Maintain() unlinks it. Documents with
-// equal vectors share one node of the graph, because a crowd of copies would trap the walks.
+// Linking a vector into an HNSW graph takes too long for a write or a query to wait. A new vector
+// is therefore *unlinked*, and searches measure it directly. In a FLAT index it stays so. In an
+// HNSW index, Maintain() links it later. A removed vector of the graph loses its document at once,
+// and guides searches until Maintain() takes it out. Documents with equal vectors (*duplicates*)
+// share one node of the graph, because a crowd of copies would trap the walks.
 //
 // Thread-compatible; owns the nodes. A node's label is its document. Put() and Remove() cost about
 // a copy of the vectors. The longest step of Maintain() measures about 10 * M * M distances.
@@ -44,13 +45,14 @@ class VectorIndex {
   // The document may be absent. Its id may be reused at once.
   void Remove(DocId doc);
 
-  // Links new vectors and unlinks removed ones. Any call may come between two slices.
+  // Links new vectors, and takes removed ones out of the graph. Any call may come between two
+  // slices.
   bool Maintain(Budget& budget);
   // Frees the contents. After the first slice, the index may not be searched or changed.
-  bool Dismantle(Budget& budget);
+  bool FreeInSlices(Budget& budget);
 
   // The number of vectors that Maintain() has yet to link.
-  size_t unlinked() const { return has_graph_ ? loose_.size() : 0; }
+  size_t link_backlog() const { return has_graph_ ? unlinked_.size() : 0; }
   size_t MemoryUsage() const;
   // The part of MemoryUsage() that Maintain() will free.
   size_t GarbageBytes() const { return garbage_bytes_; }
@@ -62,7 +64,7 @@ class VectorIndex {
   static constexpr DocId kRemoved = UINT32_MAX;
   static constexpr size_t kPageDocs = 128;
   using Nodes = absl::InlinedVector<VectorNode*, 1>;
-  using Sharers = absl::btree_multiset<std::pair<const VectorNode*, DocId>>;
+  using Duplicates = absl::btree_multiset<std::pair<const VectorNode*, DocId>>;
   // Pages let the table of documents grow without a long copy.
   struct Page {
     size_t used = 0;
@@ -72,11 +74,11 @@ class VectorIndex {
   // Pads the vector to whole blocks, and normalises it for the cosine. The view borrows `buffer`.
   VectorView Encode(absl::Span<const float> vector, std::vector<float>* buffer) const;
   absl::Span<VectorNode* const> NodesOf(DocId doc) const;
-  // Returns sharers_.end() if the node has only one document.
-  Sharers::const_iterator FirstSharer(const VectorNode* node) const;
+  // Returns duplicates_.end() if the node has only one document.
+  Duplicates::const_iterator FirstDuplicate(const VectorNode* node) const;
   const VectorShape& shape() const { return graph_.shape(); }
   size_t vector_count() const {
-    return loose_.size() + graph_.size() + sharers_.size() - removed_.size();
+    return unlinked_.size() + graph_.size() + duplicates_.size() - removed_.size();
   }
   // Estimates the time of so many distances, for a Budget.
   int64_t NanosOf(size_t distances) const {
@@ -85,9 +87,9 @@ class VectorIndex {
 
   void Attach(DocId doc, Nodes nodes);
   Nodes Detach(DocId doc);
-  VectorNode* NewLoose(const VectorView& vector);
-  bool IsLoose(const VectorNode* node) const;
-  void EraseLoose(const VectorNode* node);
+  VectorNode* NewUnlinked(const VectorView& vector);
+  bool IsUnlinked(const VectorNode* node) const;
+  void EraseUnlinked(const VectorNode* node);
   bool HasVector(const VectorNode& node, const VectorView& vector) const;
   void Transfer(VectorNode* node, DocId from, DocId to);
   void Discard(VectorNode* node, DocId doc);
@@ -96,15 +98,15 @@ class VectorIndex {
 
   int64_t StepInsertion();
   int64_t StepGrowth();
-  int64_t UnlinkOne();
+  int64_t StepRemoval();
 
   const bool has_graph_;
   const size_t ef_construction_;
   VectorGraph graph_;
-  std::deque<VectorNode*> loose_;             // A loose node's number is its position here.
+  std::deque<VectorNode*> unlinked_;          // Such a node's number is its position here.
   std::deque<VectorNode*> removed_;           // These are still in the graph.
   std::vector<std::unique_ptr<Page>> pages_;  // Null where no document has a vector.
-  Sharers sharers_;                           // The documents of a node other than its label.
+  Duplicates duplicates_;                     // The documents of a node other than its label.
   size_t doc_count_ = 0;
   size_t bytes_ = 0;  // Of nodes and pages.
   size_t garbage_bytes_ = 0;
@@ -113,7 +115,7 @@ class VectorIndex {
   std::optional<VectorGraph::Insertion> insertion_;
   std::vector<VectorNode*> larger_table_;
 
-  std::vector<VectorNode*> released_;  // The graph's nodes, during Dismantle().
+  std::vector<VectorNode*> released_;  // The graph's nodes, during FreeInSlices().
   std::mt19937 levels_;                // The fixed seed makes graphs reproducible.
 };
 

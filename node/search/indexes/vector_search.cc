@@ -40,13 +40,14 @@ VectorSearch::VectorSearch(const VectorIndex& index, const VectorQuery& query,
     return;
   }
   // The walk passes through all nodes, so its length grows as the share of allowed ones shrinks.
-  const size_t linked = index.vector_count() - index.loose_.size();
+  const size_t linked = index.vector_count() - index.unlinked_.size();
   const size_t candidates = linked * docs / index.doc_count_;
   if (query.exact || candidates == 0) return;
   const auto effort = std::max<uint64_t>({query.ef_runtime, count_.value_or(0), 1});
-  const double share =
+  const double selectivity =
       static_cast<double>(candidates) / static_cast<double>(linked + index.removed_.size());
-  const double steps = kApproachSteps + static_cast<double>(effort) / share;
+  const double steps = kApproachSteps + static_cast<double>(effort) / selectivity;
+  // Each step measures a node's neighbours, while a scan measures each candidate once.
   if (steps * index.shape().room(0) >= static_cast<double>(candidates)) return;
   phase_ = Phase::kWalk;
   walked_max_ = candidates;
@@ -59,8 +60,8 @@ bool VectorSearch::Run(Budget& budget) {
       case Phase::kWalk:
         StepWalk();
         break;
-      case Phase::kScanLoose:
-        StepScanLoose();
+      case Phase::kScanUnlinked:
+        StepScanUnlinked();
         break;
       case Phase::kScanAll:
         StepScanAll();
@@ -68,16 +69,16 @@ bool VectorSearch::Run(Budget& budget) {
       case Phase::kDone:
         return true;
     }
-  } while (budget.Spend(index_.NanosOf(1 + std::exchange(unpaid_, 0))));
+  } while (budget.Spend(index_.NanosOf(1 + std::exchange(uncharged_distances_, 0))));
   return phase_ == Phase::kDone;
 }
 
 void VectorSearch::StepWalk() {
-  if (!shared_.empty()) return StepSharers();
+  if (!duplicate_hits_.empty()) return StepDuplicates();
   const auto offer = [this](const VectorGraph::Hit& hit) {
     const VectorNode& node = index_.graph_.at(hit.number);
-    if (const auto first = index_.FirstSharer(&node); first != index_.sharers_.end()) {
-      shared_.push_back({first, hit.distance});
+    if (const auto first = index_.FirstDuplicate(&node); first != index_.duplicates_.end()) {
+      duplicate_hits_.push_back({first, hit.distance});
     }
     if (!IsAllowed(node.label())) return false;
     Offer({node.label(), hit.distance});
@@ -85,35 +86,36 @@ void VectorSearch::StepWalk() {
     return true;
   };
   const VectorGraph::Walk::Accepts accepts = offer;
-  unpaid_ += index_.shape().room(0);
+  uncharged_distances_ += index_.shape().room(0);
   if (walk_->measured() == 0) {
     walk_->Start({index_.graph_.Descend(query_, 0)}, &accepts);
   } else if (!walk_->Step(&accepts)) {
-    phase_ = Phase::kScanLoose;
+    phase_ = Phase::kScanUnlinked;
   } else if (walk_->measured() > walked_max_) {
     RestartAsScan();
   }
 }
 
-void VectorSearch::StepSharers() {
-  SharedHit& hit = shared_.back();
+void VectorSearch::StepDuplicates() {
+  DuplicateHit& hit = duplicate_hits_.back();
   const auto [node, doc] = *hit.next++;
   if (IsAllowed(doc)) Offer({doc, hit.distance});
-  if (hit.distance > bound_ || hit.next == index_.sharers_.end() || hit.next->first != node) {
-    shared_.pop_back();
+  if (hit.distance > bound_ || hit.next == index_.duplicates_.end() || hit.next->first != node) {
+    duplicate_hits_.pop_back();
   }
 }
 
-void VectorSearch::StepScanLoose() {
+void VectorSearch::StepScanUnlinked() {
   VectorBatch batch;
-  const size_t end = std::min(index_.loose_.size(), position_ + kVectorsPerStep);
+  const size_t end = std::min(index_.unlinked_.size(), position_ + kVectorsPerStep);
   for (; position_ < end; ++position_) {
-    const VectorNode* const node = index_.loose_[position_];
+    const VectorNode* const node = index_.unlinked_[position_];
     if (IsAllowed(node->label())) batch.emplace_back(node->label(), node);
   }
   Measure(batch);
-  if (position_ < index_.loose_.size()) return;
+  if (position_ < index_.unlinked_.size()) return;
   phase_ = Phase::kDone;
+  // The graph may not lead to all allowed vectors, but KNN must return its full count.
   if (hits_.size() < count_.value_or(0)) RestartAsScan();
 }
 
@@ -148,14 +150,15 @@ bool VectorSearch::IsAllowed(DocId doc) const {
 }
 
 void VectorSearch::Measure(absl::Span<const std::pair<DocId, const VectorNode*>> batch) {
+  // Prefetching the whole batch lets its cache misses overlap.
   for (const auto& [doc, node] : batch) node->Prefetch(index_.shape());
   for (const auto& [doc, node] : batch) {
     Offer({doc, VectorDistance(index_.shape(), query_, node->vector())});
   }
-  unpaid_ += batch.size();
+  uncharged_distances_ += batch.size();
 }
 
-// Takes the distance of any one vector of the document.
+// `hit` has the distance of any one vector of the document. The nearest of them counts.
 void VectorSearch::Offer(VectorHit hit) {
   if (hit.distance > bound_) return;
   // The first condition saves a cache miss in most indexes.
@@ -164,7 +167,7 @@ void VectorSearch::Offer(VectorHit hit) {
     offered_.Add(hit.doc);
     for (const VectorNode* node : index_.NodesOf(hit.doc)) {
       hit.distance = std::min(hit.distance, VectorDistance(index_.shape(), query_, node->vector()));
-      ++unpaid_;
+      ++uncharged_distances_;
     }
   }
   Keep(hit);

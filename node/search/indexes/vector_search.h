@@ -1,7 +1,7 @@
 // One KNN or range query on a VectorIndex, in slices.
 //
-// The search walks the graph and scans the loose vectors. It scans all allowed vectors instead if
-// that is cheaper, or if the walk takes too long or finds too few. A scan is exact.
+// The search walks the graph and scans the unlinked vectors. It scans all allowed vectors instead
+// if that is cheaper, or if the walk takes too long or finds too few. A scan is exact.
 //
 // Thread-compatible. It borrows the index and the set, which must not change until it is done.
 #ifndef SLOTMESH_NODE_SEARCH_INDEXES_VECTOR_SEARCH_H_
@@ -42,16 +42,16 @@ class VectorSearch {
   const std::vector<VectorHit>& hits() const { return hits_; }
 
  private:
-  enum class Phase : uint8_t { kWalk, kScanLoose, kScanAll, kDone };
+  enum class Phase : uint8_t { kWalk, kScanUnlinked, kScanAll, kDone };
 
-  struct SharedHit {
-    VectorIndex::Sharers::const_iterator next;
+  struct DuplicateHit {
+    VectorIndex::Duplicates::const_iterator next;
     float distance;
   };
 
   void StepWalk();
-  void StepSharers();
-  void StepScanLoose();
+  void StepDuplicates();
+  void StepScanUnlinked();
   void StepScanAll();
   void RestartAsScan();
 
@@ -70,10 +70,11 @@ class VectorSearch {
 
   Phase phase_ = Phase::kScanAll;
   std::optional<VectorGraph::Walk> walk_;
-  std::vector<SharedHit> shared_;  // Nodes whose further documents the walk has yet to offer.
-  size_t walked_max_ = 0;
-  size_t position_ = 0;  // The next loose vector, or the next document.
-  size_t unpaid_ = 0;    // Distances that the budget has not seen yet.
+  std::vector<DuplicateHit>
+      duplicate_hits_;              // Nodes whose further documents the walk has yet to offer.
+  size_t walked_max_ = 0;           // Beyond this many distances, a scan would have been cheaper.
+  size_t position_ = 0;             // The next unlinked vector, or the next document.
+  size_t uncharged_distances_ = 0;  // Measured, but not yet charged to the budget.
 
   // For KNN, a heap of `count_` with the farthest on top, followed by those that tie with it.
   std::vector<VectorHit> hits_;

@@ -167,7 +167,7 @@ INSTANTIATE_TEST_SUITE_P(Metrics, VectorSearchTest,
 TEST_P(VectorSearchTest, AFlatIndexIsExact) {
   Fill(Algorithm::kFlat, 300);
   EXPECT_EQ(MeanRecallDuringChanges(/*exact=*/false), 1);
-  EXPECT_EQ(index_->unlinked(), 0);
+  EXPECT_EQ(index_->link_backlog(), 0);
 }
 
 TEST_P(VectorSearchTest, AGraphFindsNearlyAllAndIsExactOnRequest) {
@@ -207,7 +207,7 @@ TEST_P(VectorSearchTest, GivesAllTiesOfEqualAndOfZeroVectors) {
   for (int round = 0; round < 2; ++round) {
     for (const std::vector<float>& vector : {zero, common}) {
       query_.vector = vector;
-      EXPECT_EQ(Recall(), 1) << index_->unlinked() << " unlinked, query " << vector[0];
+      EXPECT_EQ(Recall(), 1) << index_->link_backlog() << " unlinked, query " << vector[0];
     }
     Maintain();
   }
@@ -230,11 +230,11 @@ TEST_P(VectorSearchTest, KeepsOverflowingDistancesComparable) {
 TEST_P(VectorSearchTest, LinksOnlyChangedVectorsAndDoesSoInSlices) {
   Fill(Algorithm::kHnsw, 300);
   Put(1000, model_[0], 0);
-  EXPECT_EQ(index_->unlinked(), 0);
+  EXPECT_EQ(index_->link_backlog(), 0);
   Put(1001, Draw(), 1000);
-  EXPECT_EQ(index_->unlinked(), 1);
+  EXPECT_EQ(index_->link_backlog(), 1);
   EXPECT_GT(Maintain(), 30);
-  EXPECT_EQ(index_->unlinked(), 0);
+  EXPECT_EQ(index_->link_backlog(), 0);
 }
 
 TEST_P(VectorSearchTest, ReturnsItsMemoryAfterRemovalsThatInterruptTheTablesGrowth) {
@@ -255,7 +255,7 @@ TEST_P(VectorSearchTest, IsDismantledInSlices) {
   Put(300, Draw(3));
   Maintain(5);
   Remove(0);
-  EXPECT_GT(CountSlices(*index_, &VectorIndex::Dismantle), 300);
+  EXPECT_GT(CountSlices(*index_, &VectorIndex::FreeInSlices), 300);
   EXPECT_LT(index_->MemoryUsage(), sizeof(VectorIndex) + 100);
 }
 

@@ -17,9 +17,9 @@
 
 namespace slotmesh::node::search {
 
-struct MemoryShare {
-  uint64_t lasting = 0;
-  uint64_t transient = 0;  // Of removed documents, and of keys that wait to be indexed.
+struct IndexBytes {
+  uint64_t counted = 0;    // Counts against maxmemory.
+  uint64_t uncounted = 0;  // Of removed documents, and of keys that wait to be indexed.
 };
 
 class IndexMemory : private ScheduledTask {
@@ -27,10 +27,11 @@ class IndexMemory : private ScheduledTask {
   IndexMemory(Scheduler& scheduler, Keyspace& keyspace)
       : ScheduledTask(scheduler, Lane::kIndexing), keyspace_(keyspace) {}
 
-  // Replaces one index's share of the total, and of the bytes of its whole database.
-  void Change(int database, MemoryShare before, MemoryShare after);
+  // Replaces one index's bytes in the total, and in those of its database if that is a whole one.
+  void Change(int database, IndexBytes before, IndexBytes after);
+  // Frees the index in later slices, because its destructor would stall the node.
   void Discard(std::unique_ptr<Index> index);
-  MemoryShare total() const { return total_; }
+  IndexBytes total() const { return total_; }
 
  private:
   struct Discarded {
@@ -41,7 +42,7 @@ class IndexMemory : private ScheduledTask {
   void Step(Budget& budget) override;
 
   Keyspace& keyspace_;
-  MemoryShare total_;
+  IndexBytes total_;
   std::map<int, uint64_t> by_whole_database_;
   std::deque<Discarded> discarded_;
 };

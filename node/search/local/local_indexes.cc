@@ -12,8 +12,8 @@ LocalIndexes::LocalIndexes(Engine& engine, KeyspaceListener& listener, Scheduler
       scheduler_(scheduler),
       catalog_(catalog),
       memory_(scheduler, engine.keyspace) {
-  catalog_.set_on_change([this] { FollowCatalog(); });
-  FollowCatalog();
+  catalog_.set_on_change([this] { SyncWithCatalog(); });
+  SyncWithCatalog();
 }
 
 LocalIndexes::~LocalIndexes() {
@@ -29,17 +29,18 @@ std::shared_ptr<LiveIndex> LocalIndexes::Find(int database, std::string_view nam
 LocalIndexes::Totals LocalIndexes::Count() const {
   Totals totals = {.indexes = indexes_.size()};
   for (const auto& [definition, index] : indexes_) {
-    const Follower& follower = index->follower();
-    const IndexFigures figures = follower.index().Figures();
-    totals.scanning += follower.is_scanning() ? 1 : 0;
-    totals.documents += figures.documents;
-    totals.touched_keys += follower.backlog();
-    totals.unlinked_vectors += figures.unlinked_vectors;
+    const IndexUpdater& updater = index->updater();
+    const IndexStats stats = updater.index().Stats();
+    totals.scanning += updater.is_scanning() ? 1 : 0;
+    totals.documents += stats.documents;
+    totals.touched_keys += updater.backlog();
+    totals.unlinked_vectors += stats.unlinked_vectors;
   }
   return totals;
 }
 
-void LocalIndexes::FollowCatalog() {
+void LocalIndexes::SyncWithCatalog() {
+  // An unchanged definition keeps its address, and so its index. What remains here is dropped.
   auto dropped = std::exchange(indexes_, {});
   by_database_.clear();
   first_bytes_ = {};
@@ -60,6 +61,7 @@ void LocalIndexes::FollowCatalog() {
       }
     }
   }
+  // A query may still own such an index, and learns from Drop() that it must start over.
   for (const auto& [definition, index] : dropped) index->Drop();
   listener_.set_follower(indexes_.empty() ? nullptr : this);
 }
@@ -72,7 +74,7 @@ absl::Span<LiveIndex* const> LocalIndexes::IndexesOf(int database) const {
 
 void LocalIndexes::Touch(int database, const HashedKey& key, bool evicted) {
   for (LiveIndex* index : IndexesOf(database)) {
-    if (index->follower().index().Covers(key.bytes)) index->OnTouched(key, evicted);
+    if (index->updater().index().Covers(key.bytes)) index->OnTouched(key, evicted);
   }
 }
 
@@ -85,11 +87,14 @@ void LocalIndexes::OnTouchedByItself(int database, const HashedKey& key) {
 }
 
 void LocalIndexes::OnAllTouched(int database, int slot) {
-  const bool all = slot < 0 || engine_.keyspace.IsWhole(database);
-  if (!all && slots::IsWholeSlot(slot)) return;
-  for (LiveIndex* index : IndexesOf(database)) {
-    all ? index->OnAllReplaced() : index->OnSlotReplaced(slot);
+  // A negative slot stands for all keys, and a whole database has only one slot.
+  if (slot < 0 || engine_.keyspace.IsWhole(database)) {
+    for (LiveIndex* index : IndexesOf(database)) index->OnAllReplaced();
+    return;
   }
+  // The slot of a whole database holds no keys of this one.
+  if (slots::IsWholeSlot(slot)) return;
+  for (LiveIndex* index : IndexesOf(database)) index->OnSlotReplaced(slot);
 }
 
 }  // namespace slotmesh::node::search

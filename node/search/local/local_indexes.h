@@ -38,14 +38,15 @@ class LocalIndexes : private TouchListener {
   // outlive this object.
   std::shared_ptr<LiveIndex> Find(int database, std::string_view name) const;
   Totals Count() const;
-  MemoryShare bytes() const { return memory_.total(); }
+  IndexBytes bytes() const { return memory_.total(); }
 
  private:
-  void FollowCatalog();
+  void SyncWithCatalog();
   absl::Span<LiveIndex* const> IndexesOf(int database) const;
   bool MayCover(std::string_view key) const {
     return key.empty() || first_bytes_[static_cast<uint8_t>(key.front())];
   }
+  // Out of line, so that the listeners stay small for the writes that no index covers.
   [[gnu::noinline]] void Touch(int database, const HashedKey& key, bool evicted);
 
   void OnTouched(int database, const HashedKey& key) override;

@@ -1,7 +1,13 @@
 // Runs all work of search in slices, between the requests of other clients.
 //
-// In one turn of the event loop, each lane gets one slice, which its tasks use in rotation.
-// Commands share a further allowance, so that a short query replies without waiting for a turn.
+// Building an index or running a query can take seconds, and both need the keys, which only the
+// engine thread may read. Such work is therefore a ScheduledTask, which does a little in each
+// *slice* and remembers its place. A Budget (node/search/indexes/budget.h) tells it when the slice
+// is over.
+//
+// In one turn of the event loop, each *lane* gets one slice, which its tasks use in rotation.
+// Indexing and queries have separate lanes, so that neither starves the other. Commands share a
+// further allowance of *inline* time, so that a short query replies without waiting for a turn.
 // Nothing is posted while no task has work. Engine thread only.
 #ifndef SLOTMESH_NODE_SEARCH_LOCAL_SCHEDULER_H_
 #define SLOTMESH_NODE_SEARCH_LOCAL_SCHEDULER_H_
@@ -29,6 +35,7 @@ enum class Lane : uint8_t { kIndexing = 0, kQueries = 1 };
 
 class Scheduler {
  public:
+  // Two slices and the inline time normally add at most 1.6 ms to one turn of the event loop.
   static constexpr int64_t kSliceNanos = 400'000;
   static constexpr int64_t kInlineNanosMax = 800'000;
 
@@ -54,8 +61,8 @@ class Scheduler {
   void ArmTimer();
 
   const Host host_;
-  std::array<std::list<ScheduledTask*>, 2> ready_;
-  std::multimap<int64_t, ScheduledTask*> sleeping_;
+  std::array<std::list<ScheduledTask*>, 2> ready_;   // By Lane.
+  std::multimap<int64_t, ScheduledTask*> sleeping_;  // By the time of the alarm.
   std::set<int64_t> timers_;  // When the delays that were requested from the host end.
   int64_t inline_ns_ = 0;     // Since the last turn.
   bool turn_posted_ = false;
@@ -72,7 +79,8 @@ class ScheduledTask {
   ScheduledTask& operator=(const ScheduledTask&) = delete;
 
   void Wake();
-  // A task has one alarm, and the earlier time wins.
+  // A task has one alarm, and the earlier time wins. A task that also needs the later one sets it
+  // again in its next step.
   void WakeAt(int64_t due_ns);
   int64_t now_ns() const { return scheduler_.now_ns(); }
 
@@ -84,7 +92,7 @@ class ScheduledTask {
 
   Scheduler& scheduler_;
   std::list<ScheduledTask*>& lane_;
-  std::optional<std::list<ScheduledTask*>::iterator> place_;
+  std::optional<std::list<ScheduledTask*>::iterator> place_;  // In `lane_`, if it is woken.
   std::optional<std::multimap<int64_t, ScheduledTask*>::iterator> alarm_;
 };
 

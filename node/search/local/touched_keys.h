@@ -1,4 +1,4 @@
-// The changed keys that an index has not taken yet, oldest first.
+// The queue of changed keys that an index has yet to read, oldest first.
 //
 // A small table of recent keys drops the repeats of hot keys. Other keys may repeat. No operation
 // rehashes or copies the queue. Thread-compatible.
@@ -22,6 +22,7 @@ class TouchedKeys {
   // Returns false if the queue is full.
   bool Add(const HashedKey& key) {
     uint32_t& recent = recent_[key.hash % recent_.size()];
+    // If that key has left the queue, the difference wraps around or finds another key.
     const uint32_t at = recent - removed_;
     if (at < keys_.size() && keys_[at].hash == key.hash && keys_[at].name == key.bytes) return true;
     if (bytes_ >= kBytesMax) return false;

@@ -8,6 +8,12 @@
 #include "node/search/matching/terms.h"
 
 namespace slotmesh::node::search {
+namespace {
+
+// The estimated time of one operation on a hash table, a tree or a heap.
+constexpr int64_t kContainerNanos = 100;
+
+}  // namespace
 
 Matcher::Matcher(const Index& index, const Query& query, const Scope& scope)
     : index_(index),
@@ -19,23 +25,26 @@ Matcher::Matcher(const Index& index, const Query& query, const Scope& scope)
 Matcher::~Matcher() = default;
 
 bool Matcher::CollectStatistics(TextStatistics* statistics, Budget& budget) {
-  return slices_.Run(budget, [&] { return SumStatistics(statistics); });
+  return runner_.Run(budget, [&] { return SumStatistics(statistics); });
 }
 
 bool Matcher::Match(Budget& budget) {
-  return slices_.Run(budget, [&] { return FindMatches(); });
+  return runner_.Run(budget, [&] { return FindMatches(); });
 }
 
 bool Matcher::Visit(const TextStatistics* statistics, Budget& budget,
                     absl::FunctionRef<void(const Hit&)> visit) {
+  // A paused coroutine outlives the caller's function, so each slice supplies it again.
   visit_ = &visit;
-  return slices_.Run(budget, [&] { return VisitMatches(statistics); });
+  return runner_.Run(budget, [&] { return VisitMatches(statistics); });
 }
 
 Task Matcher::ApplyScope() {
   const bool has_all_slots =
       scope_.slots == nullptr || scope_.slots->ContainsAll(index_.used_slots());
-  if (in_scope_.has_value() || (has_all_slots && scope_.excluded_keys.empty())) co_return;
+  if (in_scope_.has_value()) co_return;  // CollectStatistics() has applied it.
+  // Except around a move, the scope has all documents, and the segments' own bitmaps serve.
+  if (has_all_slots && scope_.excluded_keys.empty()) co_return;
   DocSet& docs = in_scope_.emplace();
   for (size_t number = 0; number < index_.segments().size(); ++number) {
     const Segment* const segment = index_.segments()[number].get();
@@ -44,12 +53,12 @@ Task Matcher::ApplyScope() {
     segment->live().ForEach([&](LocalId doc) {
       if (has_all_slots || scope_.slots->Contains(segment->SlotOf(doc))) own.Add(doc);
     });
-    co_await slices_.Spend(4 * segment->live_count());
+    co_await runner_.Spend(4 * segment->live_count());
   }
   for (const std::string& key : scope_.excluded_keys) {
     if (const auto doc = index_.Find(HashedName(key)))
       docs.segment(SegmentOf(*doc)).Remove(LocalOf(*doc));
-    co_await slices_.Spend(100);
+    co_await runner_.Spend(kContainerNanos);
   }
 }
 
@@ -64,50 +73,66 @@ Task Matcher::SumStatistics(TextStatistics* statistics) {
     const Segment* const segment = index_.segments()[number].get();
     if (segment == nullptr) continue;
     const Bitmap& docs = InScope(number);
+    // A segment's totals would include documents that another shard counts.
     if (in_scope_.has_value()) {
       statistics->documents += docs.Count();
       docs.ForEach([&](LocalId doc) { statistics->words += segment->InfoOf(doc).length; });
-      co_await slices_.Spend(2 * segment->live_count());
+      co_await runner_.Spend(2 * segment->live_count());
     } else {
       statistics->documents += segment->live_count();
       statistics->words += segment->live_length();
     }
     for (size_t group = 0; group < plan_.groups.size(); ++group) {
-      if (plan_.groups[group].weight == 0) continue;
-      Bitmap having;
-      co_await AddDocuments(slices_, *segment, plan_.groups[group], &having);
-      having.Intersect(docs);
-      statistics->frequencies[group] += having.Count();
+      if (plan_.groups[group].weight == 0) continue;  // It adds nothing to a score.
+      Bitmap with_term;
+      co_await AddDocuments(runner_, *segment, plan_.groups[group], &with_term);
+      with_term.Intersect(docs);
+      statistics->frequencies[group] += with_term.Count();
     }
   }
 }
 
 Task Matcher::FindMatches() {
   co_await ApplyScope();
-  const size_t ranges = query_.vectors.size() - query_.has_knn();
+  // A VECTOR_RANGE is a clause of the filter, but a vector index spans all segments. The ranges are
+  // therefore searched first.
+  const size_t ranges = query_.range_count();
   for (size_t i = 0; i < ranges; ++i) co_await SearchVectors(i, in_scope_ ? &*in_scope_ : nullptr);
-  const bool takes_all =
+  if (!query_.has_knn()) {
+    co_await ApplyFilter();
+    co_return;
+  }
+
+  // KNN chooses among the filter's matches. If those are all documents, it gets no set to test.
+  const DocSet* allowed = nullptr;
+  const bool is_unfiltered =
       query_.filter.type == Clause::Type::kAll && !in_scope_ && !query_.only_keys;
-  if (!takes_all || !query_.has_knn()) co_await ApplyFilter();
-  if (!query_.has_knn()) co_return;
-  co_await SearchVectors(ranges, takes_all || count_ == index_.size() ? nullptr : &matches_);
+  if (!is_unfiltered) {
+    co_await ApplyFilter();
+    if (count_ != index_.size()) allowed = &matches_;
+  }
+  co_await SearchVectors(ranges, allowed);
   matches_ = std::move(vector_matches_.back().docs);
   count_ = vector_matches_.back().distances.size();
 }
 
 Task Matcher::ApplyFilter() {
-  DocSet listed;
-  for (size_t i = 0; query_.only_keys.has_value() && i < query_.only_keys->size(); ++i) {
-    if (const auto doc = index_.Find(HashedName((*query_.only_keys)[i]))) listed.Add(*doc);
-    co_await slices_.Spend(100);
+  DocSet listed;  // The documents of INKEYS.
+  if (query_.only_keys.has_value()) {
+    for (const std::string& key : *query_.only_keys) {
+      if (const auto doc = index_.Find(HashedName(key))) listed.Add(*doc);
+      co_await runner_.Spend(kContainerNanos);
+    }
   }
-  for (size_t number = index_.segments().size(); plan_.root.has_value() && number-- > 0;) {
+  if (!plan_.root.has_value()) co_return;  // A query of only stop words matches nothing.
+  // Starting at the last segment lets each DocSet grow to its size at once.
+  for (size_t number = index_.segments().size(); number-- > 0;) {
     const Segment* const segment = index_.segments()[number].get();
     if (segment == nullptr) continue;
     std::vector<const Bitmap*> in_range;
-    for (size_t i = 0; i < vector_matches_.size() - query_.has_knn(); ++i)
+    for (size_t i = 0; i < query_.range_count(); ++i)
       in_range.push_back(&vector_matches_[i].docs.segment(number));
-    SegmentFilter filter(slices_, plan_, *segment, std::move(in_range));
+    SegmentFilter filter(runner_, plan_, *segment, std::move(in_range));
     Bitmap& matches = matches_.segment(number);
     co_await filter.Evaluate(*plan_.root, InScope(number), &matches);
     if (query_.only_keys.has_value()) matches.Intersect(listed.segment(number));
@@ -115,11 +140,13 @@ Task Matcher::ApplyFilter() {
   }
 }
 
-// Keys decide between equal distances, so the result does not depend on the shards.
 Task Matcher::SearchVectors(size_t query, const DocSet* allowed) {
   const VectorQuery& wanted = query_.vectors[query];
   VectorSearch search(index_.vectors(wanted.field), wanted, allowed);
-  while (!search.Run(slices_.budget())) co_await slices_.Spend(0);
+  // The search spends the budget itself. Spending nothing then pauses this coroutine.
+  while (!search.Run(runner_.budget())) co_await runner_.Spend(0);
+  // The search also returns all hits that tie with the farthest. Keys choose among those, so that
+  // the result does not depend on the shards.
   const auto is_nearer = [this](const VectorHit& a, const VectorHit& b) {
     return a.distance != b.distance ? a.distance < b.distance
                                     : index_.KeyOf(a.doc) < index_.KeyOf(b.doc);
@@ -134,27 +161,28 @@ Task Matcher::SearchVectors(size_t query, const DocSet* allowed) {
       std::pop_heap(nearest.begin(), nearest.end(), is_nearer);
       nearest.pop_back();
     }
-    co_await slices_.Spend(100);
+    co_await runner_.Spend(kContainerNanos);
   }
   for (const VectorHit& hit : has_surplus ? nearest : search.hits()) {
     vector_matches_[query].docs.Add(hit.doc);
     vector_matches_[query].distances.emplace(hit.doc, hit.distance);
-    co_await slices_.Spend(100);
+    co_await runner_.Spend(kContainerNanos);
   }
 }
 
 Task Matcher::VisitMatches(const TextStatistics* statistics) {
-  SegmentScorer scorer(slices_, index_.definition(), query_, plan_, statistics);
+  SegmentScorer scorer(runner_, index_.definition(), query_, plan_, statistics);
   for (size_t number = 0; number < index_.segments().size(); ++number) {
     if (matches_.segment(number).empty()) continue;
     co_await scorer.Score(*index_.segments()[number], matches_.segment(number));
     for (absl::Span<const ScoredDoc> left = scorer.scored(); !left.empty();) {
       left = VisitSome(number, left);
-      co_await slices_.Spend(0);
+      co_await runner_.Spend(0);
     }
   }
 }
 
+// This loop runs for each match. Outside a coroutine, its variables can stay in registers.
 absl::Span<const ScoredDoc> Matcher::VisitSome(size_t segment,
                                                absl::Span<const ScoredDoc> matches) {
   const Segment& owner = *index_.segments()[segment];
@@ -168,7 +196,7 @@ absl::Span<const ScoredDoc> Matcher::VisitSome(size_t segment,
     }
     (*visit_)({doc, owner.KeyOf(match.doc), match.score, distances});
     matches.remove_prefix(1);
-  } while (slices_.budget().Spend(10) && !matches.empty());
+  } while (runner_.budget().Spend(10) && !matches.empty());
   return matches;
 }
 

@@ -1,4 +1,10 @@
-// Finds and scores the documents of one index that match a query, in slices.
+// Finds and scores the documents of one index that match a query, in slices (step 6 of the route in
+// node/search/commands/search.h).
+//
+// The matcher turns the query into a Plan, and works in two stages. Match() evaluates the plan on
+// bitmaps, one segment at a time, which gives the exact count cheaply. Visit() then scores the
+// matches, which a request that only counts can skip. Both are coroutines (task.h), so they can
+// pause inside nested loops. A method that takes a budget returns true once it is done.
 //
 // Engine thread only. A matcher borrows its arguments, and the index must not change while it
 // exists.
@@ -77,12 +83,12 @@ class Matcher {
   const Scope scope_;
   const Plan plan_;
 
-  std::optional<DocSet> in_scope_;  // Absent if all documents are.
-  std::vector<VectorMatches> vector_matches_;
+  std::optional<DocSet> in_scope_;             // Absent if all documents are.
+  std::vector<VectorMatches> vector_matches_;  // For each of Query::vectors.
   DocSet matches_;
   uint64_t count_ = 0;
   const absl::FunctionRef<void(const Hit&)>* visit_ = nullptr;  // Of the present slice.
-  Slices slices_;
+  SliceRunner runner_;
 };
 
 }  // namespace slotmesh::node::search

@@ -123,7 +123,7 @@ TEST_F(MatcherTest, ADocumentLeavesWhenItExpiresOrNoLongerFits) {
   Put("b", R"({"price":1})", 0, 99);
   EXPECT_EQ(Keys({}), "");
   EXPECT_EQ(index_.NextExpired(301), std::nullopt);
-  EXPECT_EQ(index_.Figures().last_error, "the field price is not a number");
+  EXPECT_EQ(index_.Stats().last_error, "the field price is not a number");
 }
 
 TEST_F(MatcherTest, DocumentsBeyondOneSegmentAreFoundAndLeaveWithTheirSlots) {
@@ -138,7 +138,7 @@ TEST_F(MatcherTest, DocumentsBeyondOneSegmentAreFoundAndLeaveWithTheirSlots) {
   Complete([&](Budget& budget) { return index_.RemoveSlots(odd, &cursor, budget); });
   EXPECT_EQ(Keys(last), "65534 65536 ");
   EXPECT_EQ(index_.size(), kCount / 2);
-  Complete([&](Budget& budget) { return index_.Dismantle(budget); });
+  Complete([&](Budget& budget) { return index_.FreeInSlices(budget); });
 }
 
 struct ModelDoc {

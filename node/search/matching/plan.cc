@@ -9,8 +9,9 @@
 namespace slotmesh::node::search {
 namespace {
 
-// Such a clause costs less among the few documents that the other clauses have left.
-bool RunsLate(const PlanNode& node) {
+// Words, tags and their unions read all their postings, whatever the candidates are. Other clauses
+// can cost less among the few candidates that those have left.
+bool IsEvaluatedLast(const PlanNode& node) {
   const Clause::Type type = node.clause->type;
   return type != Clause::Type::kWord && type != Clause::Type::kTags && type != Clause::Type::kOr;
 }
@@ -20,12 +21,17 @@ class Planner {
   Planner(const Index& index, const Query& query, Plan& plan)
       : index_(index), query_(query), groups_(plan.groups) {}
 
+  // Returns nothing for a clause that has only stop words. Its parent then ignores it.
   std::optional<PlanNode> Build(const Clause& clause, double weight) {
+    // Weights multiply down the tree. A negated word adds nothing to a score.
     weight *= clause.type == Clause::Type::kNot ? 0 : clause.weight;
     PlanNode node = {.clause = &clause, .first_group = groups_.size()};
     for (const Pattern& pattern : clause.patterns) {
-      clause.type == Clause::Type::kTags ? AddTag(clause, pattern)
-                                         : AddWord(clause, pattern, weight);
+      if (clause.type == Clause::Type::kTags) {
+        AddTag(clause, pattern);
+      } else {
+        AddWord(clause, pattern, weight);
+      }
     }
     for (const Clause& child : clause.children) {
       if (auto built = Build(child, weight)) node.children.push_back(*std::move(built));
@@ -34,8 +40,9 @@ class Planner {
     if (clause.type == Clause::Type::kWord && node.first_group == node.end_group)
       return std::nullopt;
     if (!clause.children.empty() && node.children.empty()) return std::nullopt;
+    // With a slop, the order of the children is the order of the words in the text.
     if (clause.type == Clause::Type::kAnd && !clause.slop.has_value())
-      std::ranges::sort(node.children, {}, RunsLate);
+      std::ranges::sort(node.children, {}, IsEvaluatedLast);
     return node;
   }
 
@@ -54,6 +61,7 @@ class Planner {
     if (is_exact && !clause.verbatim && std::ranges::any_of(clause.fields, has_stems)) {
       if (!stemmer_)
         stemmer_.emplace(query_.language.empty() ? definition.language : query_.language);
+      // The index does not list a stem among its own inflections, so it needs a group of its own.
       const Pattern stem = {std::string(stemmer_->Stem(word.text))};
       groups_.push_back({clause.fields, stem, /*means_inflections=*/true, weight});
       if (stem.text != word.text)

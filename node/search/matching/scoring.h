@@ -35,19 +35,20 @@ struct ScoredDoc {
 class SegmentScorer {
  public:
   // Without statistics, a document has just its own score.
-  SegmentScorer(Slices& slices, const Definition& definition, const Query& query, const Plan& plan,
-                const TextStatistics* statistics);
+  SegmentScorer(SliceRunner& runner, const Definition& definition, const Query& query,
+                const Plan& plan, const TextStatistics* statistics);
 
   // Replaces scored() with the matches of this segment.
   Task Score(const Segment& segment, const Bitmap& matches);
   const std::vector<ScoredDoc>& scored() const { return scored_; }
 
  private:
+  // Count() sums one group's term frequencies, and AddCounted() turns them into scores.
   void Count(const Bitmap& matches, FieldId field, absl::Span<const LocalId> postings);
   void AddCounted(const Segment& segment, size_t group);
   double HighestFrequency(const Segment& segment, LocalId doc) const;
 
-  Slices& slices_;
+  SliceRunner& runner_;
   const Definition& definition_;
   const Scorer scorer_;
   const Plan& plan_;

@@ -15,9 +15,9 @@ namespace slotmesh::node::search {
 class SegmentFilter {
  public:
   // `in_range` has the segment's documents for each VECTOR_RANGE.
-  SegmentFilter(Slices& slices, const Plan& plan, const Segment& segment,
+  SegmentFilter(SliceRunner& runner, const Plan& plan, const Segment& segment,
                 std::vector<const Bitmap*> in_range)
-      : slices_(slices), plan_(plan), segment_(segment), in_range_(std::move(in_range)) {}
+      : runner_(runner), plan_(plan), segment_(segment), in_range_(std::move(in_range)) {}
 
   // Fills the empty *matches with those of the candidates that satisfy the node.
   Task Evaluate(const PlanNode& node, const Bitmap& candidates, Bitmap* matches);
@@ -29,7 +29,7 @@ class SegmentFilter {
   Task AddInRange(const Clause& clause, const Bitmap& candidates, Bitmap* matches);
   Task AddInCircle(const Clause& clause, Bitmap* matches);
 
-  Slices& slices_;
+  SliceRunner& runner_;
   const Plan& plan_;
   const Segment& segment_;
   const std::vector<const Bitmap*> in_range_;

@@ -1,7 +1,7 @@
 // Lets nested loops pause when a slice ends, and resume in the next one.
 //
 // A function that returns a Task is a coroutine. It awaits other tasks as it would call them, and
-// awaits Slices::Spend() in its loops. Destroying a paused task destroys its local variables.
+// awaits SliceRunner::Spend() in its loops. Destroying a paused task destroys its local variables.
 // Thread-compatible.
 #ifndef SLOTMESH_NODE_SEARCH_MATCHING_TASK_H_
 #define SLOTMESH_NODE_SEARCH_MATCHING_TASK_H_
@@ -16,6 +16,7 @@
 
 namespace slotmesh::node::search {
 
+// A task starts when it is awaited. Its end resumes the caller by symmetric transfer.
 class [[nodiscard]] Task : public std::suspend_always {
  public:
   struct promise_type {
@@ -44,7 +45,7 @@ class [[nodiscard]] Task : public std::suspend_always {
   }
 
  private:
-  friend class Slices;
+  friend class SliceRunner;
   using Handle = std::coroutine_handle<promise_type>;
 
   explicit Task(Handle handle) : handle_(handle) {}
@@ -52,14 +53,14 @@ class [[nodiscard]] Task : public std::suspend_always {
   Handle handle_;
 };
 
-// Runs one task at a time.
-class Slices {
+// Runs one outermost task at a time, and remembers the innermost one that has paused.
+class SliceRunner {
  public:
   struct Pause : std::suspend_always {
     bool await_ready() const { return has_time; }
-    void await_suspend(std::coroutine_handle<> task) const { slices.paused_ = task; }
+    void await_suspend(std::coroutine_handle<> task) const { runner.paused_ = task; }
 
-    Slices& slices;
+    SliceRunner& runner;
     bool has_time;
   };
 
@@ -73,7 +74,7 @@ class Slices {
     return !task_.has_value();
   }
 
-  // For the running task.
+  // For the running task. Awaiting Spend() pauses it if the slice has ended.
   Budget& budget() { return *budget_; }
   [[nodiscard]] Pause Spend(int64_t nanos) { return {{}, *this, budget_->Spend(nanos)}; }
 

@@ -32,27 +32,30 @@ bool Fits(const Pattern& pattern, std::string_view term) {
 
 }  // namespace
 
-Task FindTerms(Slices& slices, const TermIndex& index, const TermGroup& group, TermIds* terms) {
+Task FindTerms(SliceRunner& runner, const TermIndex& index, const TermGroup& group,
+               TermIds* terms) {
   const Pattern& pattern = group.pattern;
   if (group.means_inflections) {
     index.FindInflections(HashedName(pattern.text), terms);
   } else if (pattern.form == Pattern::Form::kExact) {
     if (const auto term = index.terms().Find(HashedName(pattern.text))) terms->push_back(*term);
   } else {
+    // Terms with the same start are neighbours. Without a fixed start, every term is tested.
     const std::string_view start = FixedStart(pattern);
     const auto& sorted = index.alphabetical();
     for (auto term = sorted.lower_bound(start); term != sorted.end(); ++term) {
       const std::string_view text = index.terms().names()[*term];
       if (!text.starts_with(start)) break;
       if (Fits(pattern, text)) terms->push_back(*term);
-      co_await slices.Spend(20 + text.size() * pattern.text.size());
+      co_await runner.Spend(20 + text.size() * pattern.text.size());
     }
   }
-  co_await slices.Spend(50);
+  co_await runner.Spend(50);
 }
 
-Task AddDocuments(Slices& slices, const Segment& segment, const TermGroup& group, Bitmap* docs) {
-  return VisitPostings(slices, segment, group, [docs](FieldId, absl::Span<const LocalId> postings) {
+Task AddDocuments(SliceRunner& runner, const Segment& segment, const TermGroup& group,
+                  Bitmap* docs) {
+  return VisitPostings(runner, segment, group, [docs](FieldId, absl::Span<const LocalId> postings) {
     docs->AddAll(postings);
   });
 }

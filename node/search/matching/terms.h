@@ -8,30 +8,34 @@
 
 namespace slotmesh::node::search {
 
-// Appends to *terms. A pattern expands to all its terms, so results do not depend on the shards.
-Task FindTerms(Slices& slices, const TermIndex& index, const TermGroup& group, TermIds* terms);
+// Appends to *terms. A pattern expands to all its terms, because a cap on their number would make
+// the result depend on how the documents are spread over shards.
+Task FindTerms(SliceRunner& runner, const TermIndex& index, const TermGroup& group, TermIds* terms);
 
 // Calls visit(FieldId, absl::Span<const LocalId>) for the postings of each term in each field.
 template <typename Visit>
-Task VisitPostings(Slices& slices, const Segment& segment, const TermGroup& group, Visit visit) {
+Task VisitPostings(SliceRunner& runner, const Segment& segment, const TermGroup& group,
+                   Visit visit) {
+  // A common term has so many postings that the slice must be able to end among them.
   constexpr size_t kPostingsPerStep = 16384;
   for (const FieldId field : group.fields) {
     const TermIndex& index = *segment.field(field).terms;
     TermIds terms;
-    co_await FindTerms(slices, index, group, &terms);
+    co_await FindTerms(runner, index, group, &terms);
     for (const TermId term : terms) {
       for (size_t i = 0; i < index.PostingsOf(term).size(); i += kPostingsPerStep) {
         const absl::Span<const LocalId> postings =
             index.PostingsOf(term).subspan(i, kPostingsPerStep);
         visit(field, postings);
-        co_await slices.Spend(50 + 2 * postings.size());
+        co_await runner.Spend(50 + 2 * postings.size());
       }
     }
   }
 }
 
 // Adds the documents that have a term of the group, including removed ones.
-Task AddDocuments(Slices& slices, const Segment& segment, const TermGroup& group, Bitmap* docs);
+Task AddDocuments(SliceRunner& runner, const Segment& segment, const TermGroup& group,
+                  Bitmap* docs);
 
 }  // namespace slotmesh::node::search
 

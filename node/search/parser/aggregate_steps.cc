@@ -33,6 +33,7 @@ std::optional<std::string_view> ReadAlias(WordReader& in) {
   return in.Take("AS") ? std::optional(in.Word()) : std::nullopt;
 }
 
+// Without AS, the name is the one that RediSearch generates.
 std::string NameOfReducer(const StepWords& words) {
   if (words.alias) return std::string(*words.alias);
   std::string name = StrCat("__generated_alias", words.text);
@@ -43,8 +44,9 @@ std::string NameOfReducer(const StepWords& words) {
 
 class AggregateParser {
  public:
-  AggregateParser(const Parameters& parameters, StepBuilder& builder, FirstError& error)
-      : parameters_(parameters), builder_(builder), error_(error) {}
+  AggregateParser(const Parameters& parameters, FunctionFinder find_function, StepBuilder& builder,
+                  FirstError& error)
+      : parameters_(parameters), find_function_(find_function), builder_(builder), error_(error) {}
 
   void Add(const StepWords& step) {
     WordReader in(step.list, error_);
@@ -52,7 +54,8 @@ class AggregateParser {
       case StepWords::Type::kLoad:
       case StepWords::Type::kLoadAll:
         if (builder_.grouped()) error_.Fail("LOAD cannot be applied after GROUPBY");
-        return step.type == StepWords::Type::kLoad ? Load(in) : builder_.ShowDocument();
+        if (step.type == StepWords::Type::kLoadAll) return builder_.ShowDocument();
+        return Load(in);
       case StepWords::Type::kApply:
         return builder_.Apply(Parsed(step.text), step.alias.value_or(step.text));
       case StepWords::Type::kFilter:
@@ -73,8 +76,8 @@ class AggregateParser {
  private:
   Expression Parsed(std::string_view text) {
     Scanner in(text, parameters_, error_);
-    Expression expression =
-        ParseExpression(in, [&](std::string_view name) { return builder_.Resolve(name); });
+    Expression expression = ParseExpression(
+        in, find_function_, [&](std::string_view name) { return builder_.Resolve(name); });
     expression_bytes_ += in.expanded_bytes();
     error_.CheckLimit(expression_bytes_, kQueryBytesMax, "bytes in expressions");
     return expression;
@@ -88,6 +91,7 @@ class AggregateParser {
       if (!shown) {
         builder_.Show(alias, builder_.AddValue(name));
       } else if (alias != name) {
+        // The property exists already, and may be computed. Its new name gets a copy of it.
         builder_.Apply({.type = Expression::Type::kColumn, .column = *shown}, alias);
       }
     }
@@ -96,7 +100,9 @@ class AggregateParser {
   std::vector<SortKey> SortKeys(WordReader& in) {
     std::vector<SortKey> keys;
     while (in.more()) {
-      keys.push_back({builder_.Resolve(WithoutAt(in.Word())), !in.Take("ASC") && in.Take("DESC")});
+      const ColumnId column = builder_.Resolve(WithoutAt(in.Word()));
+      const bool descending = !in.Take("ASC") && in.Take("DESC");
+      keys.push_back({column, descending});
       error_.CheckLimit(keys.size(), kSortKeysMax, "sort keys");
     }
     return keys;
@@ -138,6 +144,7 @@ class AggregateParser {
       if (!error_.ok()) return;
       results.push_back({NameOfReducer(words), step.reducers.back().output});
     }
+    // The step's inputs were resolved above, because Group() hides all earlier properties.
     builder_.Group(std::move(step));
     for (const auto& [name, column] : results) {
       if (builder_.FindShown(name)) error_.Fail("Property `", name, "` specified more than once");
@@ -146,6 +153,7 @@ class AggregateParser {
   }
 
   const Parameters& parameters_;
+  const FunctionFinder find_function_;
   StepBuilder& builder_;
   FirstError& error_;
   size_t expression_bytes_ = 0;
@@ -155,6 +163,7 @@ class AggregateParser {
 
 std::optional<StepWords> ReadStepWords(WordReader& in) {
   using Type = StepWords::Type;
+  // The elements of a braced list are evaluated in order, so they read the words in order.
   if (in.Take("LOAD"))
     return in.Take("*") ? StepWords{Type::kLoadAll}
                         : StepWords{.type = Type::kLoad, .list = in.List()};
@@ -169,13 +178,14 @@ std::optional<StepWords> ReadStepWords(WordReader& in) {
   if (in.Take("REDUCE")) return StepWords{Type::kReduce, in.Word(), in.List(), ReadAlias(in)};
   if (!in.Take("GROUPBY")) return std::nullopt;
   StepWords group = {.type = Type::kGroup, .list = in.List()};
+  // The copy of the reader looks at the next word without taking it.
   while (WordReader(in).Take("REDUCE")) group.reducers.push_back(*ReadStepWords(in));
   return group;
 }
 
 void BuildSteps(const std::vector<StepWords>& steps, const Parameters& parameters,
-                StepBuilder& builder, FirstError& error) {
-  AggregateParser parser(parameters, builder, error);
+                FunctionFinder find_function, StepBuilder& builder, FirstError& error) {
+  AggregateParser parser(parameters, find_function, builder, error);
   for (size_t i = 0; i < steps.size() && error.ok(); ++i) parser.Add(steps[i]);
 }
 

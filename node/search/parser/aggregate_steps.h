@@ -27,11 +27,12 @@ struct StepWords {
   std::vector<StepWords> reducers = {};
 };
 
-// Returns nothing if the next word starts no step.
+// The first pass. Returns nothing if the next word starts no step.
 std::optional<StepWords> ReadStepWords(WordReader& in);
 
+// The second pass.
 void BuildSteps(const std::vector<StepWords>& steps, const Parameters& parameters,
-                StepBuilder& builder, FirstError& error);
+                FunctionFinder find_function, StepBuilder& builder, FirstError& error);
 
 }  // namespace slotmesh::node::search
 

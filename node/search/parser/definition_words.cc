@@ -128,9 +128,11 @@ Field ReadField(WordReader& in, bool on_json) {
   } else {
     error.Fail("Invalid field type for field `", field.name, "`");
   }
+  // JSON has arrays for several tags, so by default a string is not split.
   if (on_json && field.type == FieldType::kTag) field.separator = '\0';
   while (in.more() && !SeesNamedField(in.rest()) && ReadFieldOption(in, field)) {
   }
+  // These fields sort by their values as they are, so UNF is implied.
   if (field.sortable && (on_json || field.case_sensitive || field.type == FieldType::kNumeric)) {
     field.unnormalized = true;
   }
@@ -149,6 +151,7 @@ absl::StatusOr<Definition> WithFields(Definition definition, WordReader& in) {
     definition.fields.push_back(std::move(field));
     error.CheckLimit(definition.fields.size(), kFieldsMax, "fields");
   }
+  // The limit applies to the stored form, which is longer than the client's words.
   size_t bytes = 0;
   for (const std::string& word : DefinitionWords(definition)) bytes += word.size();
   error.CheckLimit(bytes, kDefinitionBytesMax, "bytes in the definition");
@@ -234,7 +237,7 @@ absl::StatusOr<Definition> ParseDefinition(Args words) {
 absl::StatusOr<Definition> AlterDefinition(Definition definition, Args words) {
   FirstError error;
   WordReader in(words, error);
-  in.Word();
+  in.Word();  // The index's name.
   in.RefuseAny({"SKIPINITIALSCAN"});
   if (!in.Take("SCHEMA")) error.Fail("ALTER must be followed by SCHEMA");
   if (!in.Take("ADD")) error.Fail("Unknown action passed to ALTER SCHEMA");

@@ -11,7 +11,8 @@
 namespace slotmesh::node::search {
 
 // Reads to the scanner's end. `column_of` resolves the name of a property.
-Expression ParseExpression(Scanner& in, absl::FunctionRef<ColumnId(std::string_view)> column_of);
+Expression ParseExpression(Scanner& in, FunctionFinder find_function,
+                           absl::FunctionRef<ColumnId(std::string_view)> column_of);
 
 }  // namespace slotmesh::node::search
 

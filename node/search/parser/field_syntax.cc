@@ -66,6 +66,7 @@ Pattern ScanWithStars(Scanner& in, std::string (&scan_plain)(Scanner&)) {
 }
 
 NumberRange RangeBetween(double min, bool excludes_min, double max, bool excludes_max) {
+  // No double lies beyond an infinity, so that range is empty.
   if ((excludes_min && min == HUGE_VAL) || (excludes_max && max == -HUGE_VAL)) return {1, 0};
   return {excludes_min ? std::nextafter(min, HUGE_VAL) : min,
           excludes_max ? std::nextafter(max, -HUGE_VAL) : max};
@@ -74,8 +75,10 @@ NumberRange RangeBetween(double min, bool excludes_min, double max, bool exclude
 }  // namespace
 
 Pattern ScanWordPattern(Scanner& in, int dialect) {
-  if (std::optional<Pattern> wildcard = dialect > 1 ? ScanWildcard(in) : std::nullopt)
-    return *wildcard;
+  if (dialect > 1) {
+    if (std::optional<Pattern> wildcard = ScanWildcard(in)) return *wildcard;
+  }
+  // Each % around a word allows one edit.
   int edits = 0;
   while (edits < kFuzzyEditsMax && in.Take("%")) ++edits;
   if (edits == 0) return ScanWithStars(in, ScanPlainWord);
@@ -110,7 +113,7 @@ std::optional<NumberRange> ScanComparison(Scanner& in) {
 }
 
 Circle ScanCircle(Scanner& in) {
-  constexpr double kMeters[] = {1, 1000, 1609.34, 0.3048};
+  constexpr double kMeters[] = {1, 1000, 1609.34, 0.3048};  // For each of the units below.
   Circle circle;
   for (double* number : {&circle.longitude, &circle.latitude, &circle.radius_meters}) {
     *number = in.Number();

@@ -85,6 +85,7 @@ enum class Scorer : uint8_t { kBm25Std, kTfIdf, kDocScore };
 
 struct Query {
   bool has_knn() const { return !vectors.empty() && vectors.back().count.has_value(); }
+  size_t range_count() const { return vectors.size() - (has_knn() ? 1 : 0); }
 
   Clause filter;
   std::vector<VectorQuery> vectors;  // The ranges, and then at most one KNN.

@@ -17,6 +17,7 @@ namespace {
 
 constexpr uint32_t kAnySlop = INT32_MAX;
 
+// A union without children matches nothing.
 Clause NoDocuments() { return {.type = Clause::Type::kOr}; }
 
 Clause Wrapped(Clause::Type type, Clause child) {
@@ -32,6 +33,7 @@ struct NamedFields {
   size_t offset = 0;
 };
 
+// A recursive descent parser. The dialects share its rules, and nest them in different orders.
 class QueryParser {
  public:
   QueryParser(std::string_view text, const Definition& definition, const QueryOptions& options,
@@ -43,9 +45,10 @@ class QueryParser {
         error_(error) {}
 
   void Parse() {
-    query_.filter = Next() == '\0' ? NoDocuments() : Loosest();
-    if (!legacy() && in_.Take("=>")) Nearest();
+    query_.filter = Next() == '\0' ? NoDocuments() : LowestPrecedence();
+    if (!is_dialect_1() && in_.Take("=>")) Knn();
     if (Next() != '\0') in_.FailSyntax();
+    // The options FILTER and GEOFILTER are intersected with the query.
     if (options_.number_filters.empty() && options_.circle_filters.empty()) return;
     query_.filter = Wrapped(Clause::Type::kAnd, std::move(query_.filter));
     for (const Args words : options_.number_filters) AddFilter(words, FieldType::kNumeric);
@@ -55,7 +58,7 @@ class QueryParser {
  private:
   using Rule = Clause (QueryParser::*)();
 
-  bool legacy() const { return options_.dialect == 1; }
+  bool is_dialect_1() const { return options_.dialect == 1; }
 
   // Skips the punctuation that has no meaning. Returns the next character, or NUL at the end.
   char Next() {
@@ -64,7 +67,7 @@ class QueryParser {
       const char c = in_.rest()[0];
       if (c == '\0') continue;
       if (!SeparatesWords(c) || kOperators.find(c) != std::string_view::npos) return c;
-      if (in_.Sees("=>") || (!legacy() && Scanner(in_).Quoted('\''))) return c;
+      if (in_.Sees("=>") || (!is_dialect_1() && Scanner(in_).Quoted('\''))) return c;
     }
     return '\0';
   }
@@ -82,9 +85,9 @@ class QueryParser {
 
   // --- Operators. ---
 
-  Clause Loosest() {
-    return legacy() ? Intersection(&QueryParser::TightUnion)
-                    : Union(&QueryParser::TightIntersection);
+  Clause LowestPrecedence() {
+    return is_dialect_1() ? Intersection(&QueryParser::TightUnion)
+                          : Union(&QueryParser::TightIntersection);
   }
   Clause TightUnion() { return Union(&QueryParser::Unary); }
   Clause TightIntersection() { return Intersection(&QueryParser::Unary); }
@@ -102,6 +105,7 @@ class QueryParser {
     if (!(this->*continues)()) return first;
     Clause all = Wrapped(Clause::Type::kAnd, std::move(first));
     while ((this->*continues)()) all.children.push_back((this->*operand)());
+    // Only an intersection with a slop checks positions, so INORDER alone gets an unlimited one.
     all.in_order = options_.in_order;
     all.slop = all.in_order ? options_.slop.value_or(kAnySlop) : options_.slop;
     return all;
@@ -110,11 +114,13 @@ class QueryParser {
   Clause Unary() {
     const Scanner::Level level(in_);
     const char c = Next();
+    // A minus before digits is the sign of a number, and negates nothing.
     if ((c == '-' && in_.NumberSize() == 0) || c == '~') {
       in_.Seek(in_.offset() + 1);
       CountClause();
+      // In dialect 1, the operator applies to all that follows it.
       return Wrapped(c == '-' ? Clause::Type::kNot : Clause::Type::kOptional,
-                     legacy() ? Loosest() : Unary());
+                     is_dialect_1() ? LowestPrecedence() : Unary());
     }
     Clause clause = Primary();
     Attributes([&](std::string_view name, std::string_view value) {
@@ -125,7 +131,7 @@ class QueryParser {
 
   Clause Primary() {
     if (in_.Take("(")) {
-      Clause inner = Loosest();
+      Clause inner = LowestPrecedence();
       Next();
       in_.Expect(")");
       return inner;
@@ -134,8 +140,10 @@ class QueryParser {
     if (named_ != nullptr && in_.Take("{")) return Tags();
     if (named_ != nullptr && in_.Take("[")) return Bracket();
     if (named_ == nullptr && TakeLoneStar()) return {};
-    if (legacy() && SeesPlainWord())
+    // In dialect 1, a run of plain words binds more tightly than |.
+    if (is_dialect_1() && SeesPlainWord())
       return Intersection(&QueryParser::Word, &QueryParser::SeesPlainWord);
+    // The next two forms begin like a word, so the scanner goes back if they do not match.
     const size_t start = in_.offset();
     if (in_.TakeKeyword("ismissing") && in_.Take("(") && in_.Sees("@")) return Missing();
     in_.Seek(start);
@@ -145,6 +153,7 @@ class QueryParser {
     return Word();
   }
 
+  // A star matches all documents, unless it begins a pattern such as *fix.
   bool TakeLoneStar() {
     Scanner ahead = in_;
     if (!ahead.Take("*") || ahead.WordSize("$\"'") > 0) return false;
@@ -184,6 +193,7 @@ class QueryParser {
       return clause.type == Clause::Type::kVectorRange &&
              SetVectorAttribute(name, value, query_.vectors[clause.vector_query], error_);
     }
+    // Any clause accepts a slop, but only an intersection has words that it could apply to.
     if (clause.type != Clause::Type::kAnd) clause.slop.reset();
     return true;
   }
@@ -199,7 +209,8 @@ class QueryParser {
       const std::string name = in_.Word(".");
       error_.CheckLimit(++field_names_, kClausesMax, "clauses");
       const std::optional<FieldId> id = FindField(definition_, name);
-      if (!id && !legacy()) error_.Fail("Unknown field at offset ", named.offset, " near ", name);
+      if (!id && !is_dialect_1())
+        error_.Fail("Unknown field at offset ", named.offset, " near ", name);
       if (id && std::count(named.ids.begin(), named.ids.end(), *id) == 0) named.ids.push_back(*id);
     } while (in_.Take("|"));
     return named;
@@ -208,7 +219,7 @@ class QueryParser {
   // Returns false if the field can match nothing.
   bool CheckType(const NamedFields& named, FieldId id, FieldType type) {
     const Field& field = definition_.fields[id];
-    if (field.type != type && !legacy()) {
+    if (field.type != type && !is_dialect_1()) {
       error_.Fail("Expected a ", KeywordOf(type), " field at offset ", named.offset, " near ",
                   field.name);
     }
@@ -239,7 +250,7 @@ class QueryParser {
     const NamedFields named = FieldNames();
     if (!in_.Take(":")) return Comparison(named);
     const NamedFields* const outer = std::exchange(named_, &named);
-    Clause clause = legacy() && !in_.Sees("{") && !in_.Sees("[") ? TightUnion() : Unary();
+    Clause clause = is_dialect_1() && !in_.Sees("{") && !in_.Sees("[") ? TightUnion() : Unary();
     named_ = outer;
     return clause;
   }
@@ -279,7 +290,7 @@ class QueryParser {
     const bool is_geo =
         !named_->ids.empty() && definition_.fields[named_->ids[0]].type == FieldType::kGeo;
     Clause clause;
-    if (!legacy() && in_.TakeKeyword("VECTOR_RANGE")) {
+    if (!is_dialect_1() && in_.TakeKeyword("VECTOR_RANGE")) {
       clause = VectorRange();
     } else {
       clause = is_geo ? Places(*named_, ScanCircle(in_)) : Numbers(*named_, ScanNumberRange(in_));
@@ -328,7 +339,8 @@ class QueryParser {
     return *searched_;
   }
 
-  // A word without fields remains a word, because the matcher drops it if it is a stop word.
+  // A word without fields matches nothing, but is not replaced by NoDocuments(). It may be a stop
+  // word, which the plan must drop so that the rest of the query can match.
   Clause WordOf(Pattern pattern, bool verbatim) {
     CountClause();
     Clause clause = {.type = Clause::Type::kWord, .verbatim = verbatim};
@@ -350,18 +362,19 @@ class QueryParser {
   Clause Phrase(std::string_view text) {
     Clause phrase = {.type = Clause::Type::kAnd, .slop = 0, .in_order = true};
     ForEachWord(text, [&](std::string_view word) {
-      if (error_.ok()) phrase.children.push_back(WordOf({std::string(word)}, true));
+      if (error_.ok()) phrase.children.push_back(WordOf({std::string(word)}, /*verbatim=*/true));
     });
     if (phrase.children.size() > 1) return phrase;
-    return phrase.children.empty() ? WordOf({std::string(text)}, true)
-                                   : std::move(phrase.children[0]);
+    if (phrase.children.size() == 1) return std::move(phrase.children[0]);
+    // A text without words stays one term, so that "" finds the empty values of INDEXEMPTY.
+    return WordOf({std::string(text)}, /*verbatim=*/true);
   }
 
   // --- Vectors. ---
 
   // Reads the vector. After an error, the result has none.
   VectorQuery& AddVectorQuery(const NamedFields& named) {
-    OfOneField(named, FieldType::kVector, {});
+    OfOneField(named, FieldType::kVector, {});  // Only its checks of the field matter.
     error_.CheckLimit(query_.vectors.size() + 1, kVectorQueriesMax, "vector queries");
     return query_.vectors.emplace_back(error_.ok() ? ScanVector(in_, definition_, named.ids[0])
                                                    : VectorQuery());
@@ -377,7 +390,7 @@ class QueryParser {
   }
 
   // Reads "[KNN count @field $vector name value ...]".
-  void Nearest() {
+  void Knn() {
     in_.Expect("[");
     if (!in_.TakeKeyword("KNN")) in_.FailSyntax();
     const std::optional<uint64_t> count = ParseUint64(in_.Argument());

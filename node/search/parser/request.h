@@ -24,6 +24,7 @@ enum class RequestKind : uint8_t { kSearch = 0, kAggregate = 1, kInfo = 2 };
 inline constexpr ColumnId kKeyColumn = 0;
 
 struct Column {
+  // The two methods below rely on the order of these groups.
   enum class Source : uint8_t {
     kComputed,
     // The index has these.
@@ -117,7 +118,7 @@ struct Request {
   std::vector<Column> columns;
   std::vector<Step> steps;
   // The position of the first SortStep or GroupStep, which only FT.INFO lacks. The shards run the
-  // steps before it, and their share of this one. The merger completes it, and runs the rest.
+  // steps before it, and their part of this one. The merger completes it, and runs the rest.
   size_t merge_step = 0;
 
   std::vector<Property> shown;

@@ -15,13 +15,18 @@ namespace {
 
 class RequestParser {
  public:
-  RequestParser(Args words, const RequestSettings& settings, Request& request, FirstError& error)
-      : in_(words, error), settings_(settings), request_(request), error_(error) {
+  RequestParser(Args words, FunctionFinder find_function, const RequestSettings& settings,
+                Request& request, FirstError& error)
+      : in_(words, error),
+        find_function_(find_function),
+        settings_(settings),
+        request_(request),
+        error_(error) {
     options_.dialect = settings.default_dialect;
   }
 
   void Parse() {
-    in_.Word();
+    in_.Word();  // The index's name, which the caller has resolved.
     if (request_.kind == RequestKind::kInfo) {
       if (in_.more()) in_.FailUnknown();
       return;
@@ -29,8 +34,10 @@ class RequestParser {
     const bool is_search = request_.kind == RequestKind::kSearch;
     const std::string_view text = in_.Word();
     while (in_.more()) {
-      if (!(is_search ? ReadSearchOption() : ReadAggregateOption())) ReadCommonOption();
+      const bool is_read = is_search ? ReadSearchOption() : ReadAggregateOption();
+      if (!is_read) ReadCommonOption();
     }
+    // The query comes first, but its dialect and parameters are known only after the options.
     if (error_.ok()) ParseQuery(text, *request_.definition, options_, &request_.query, error_);
     if (!error_.ok()) return;
     StepBuilder builder(request_, error_);
@@ -39,12 +46,13 @@ class RequestParser {
     } else {
       request_.reply_rows_max = settings_.aggregate_results_max;
       if (with_scores_) builder.Show("__score", builder.AddColumn({Column::Source::kScore}));
-      BuildSteps(steps_, options_.parameters, builder, error_);
+      BuildSteps(steps_, options_.parameters, find_function_, builder, error_);
     }
     builder.Finish();
   }
 
  private:
+  // This and the next return false if the next word is not an option of their command.
   bool ReadSearchOption() {
     if (in_.Take("LIMIT")) {
       offset_ = in_.Integer();
@@ -132,6 +140,7 @@ class RequestParser {
     if (rows > max) error_.Fail("LIMIT exceeds maximum of ", max);
   }
 
+  // FT.SEARCH becomes the steps of an aggregation: one sort with a limit.
   void BuildSearch(StepBuilder& builder) {
     if (with_scores_) request_.shown_score = builder.AddColumn({Column::Source::kScore});
     if (sort_name_) {
@@ -139,6 +148,7 @@ class RequestParser {
       const std::optional<ColumnId> distance = builder.FindShown(*sort_name_);
       builder.Sort({{distance ? *distance : builder.AddSortable(*sort_name_), descending_}});
     } else if (!request_.query.has_knn()) {
+      // The default order is by score. For KNN, the builder has already sorted by distance.
       builder.Sort({{builder.AddColumn({Column::Source::kScore}), /*descending=*/true}});
     }
     builder.Limit(offset_, count_);
@@ -151,25 +161,28 @@ class RequestParser {
 
   // As in RediSearch, the distances come first, then the field of SORTBY, and then the others.
   void ShowReturned(StepBuilder& builder) {
-    std::vector<std::tuple<int, std::string_view, ColumnId>> ranked;
+    enum Place : uint8_t { kDistance, kSortField, kOther };
+    std::vector<std::tuple<Place, std::string_view, ColumnId>> placed;
     for (WordReader in(returned_, error_); in.more();) {
       const std::string_view source = in.Word();
       const std::string_view name = in.Take("AS") ? in.Word() : source;
       if (const std::optional<ColumnId> distance = builder.FindShown(source)) {
-        ranked.emplace_back(0, name, *distance);
+        placed.emplace_back(kDistance, name, *distance);
       } else {
-        ranked.emplace_back(name == sort_name_ ? 1 : 2, name, builder.AddText(source));
+        placed.emplace_back(name == sort_name_ ? kSortField : kOther, name,
+                            builder.AddText(source));
       }
     }
     request_.shown.clear();
-    for (const int wanted : {0, 1, 2}) {
-      for (const auto& [rank, name, column] : ranked) {
-        if (rank == wanted && error_.ok()) builder.Show(name, column);
+    for (const Place wanted : {kDistance, kSortField, kOther}) {
+      for (const auto& [place, name, column] : placed) {
+        if (place == wanted && error_.ok()) builder.Show(name, column);
       }
     }
   }
 
   WordReader in_;
+  const FunctionFinder find_function_;
   const RequestSettings& settings_;
   Request& request_;
   FirstError& error_;
@@ -189,11 +202,12 @@ class RequestParser {
 
 absl::StatusOr<Request> ParseRequest(RequestKind kind, Args words,
                                      std::shared_ptr<const Definition> definition,
+                                     FunctionFinder find_function,
                                      const RequestSettings& settings) {
   Request request = {.kind = kind, .definition = std::move(definition)};
   FirstError error;
   error.CheckLimit(words.size(), kRequestWordsMax, "arguments");
-  RequestParser(words, settings, request, error).Parse();
+  RequestParser(words, find_function, settings, request, error).Parse();
   RETURN_IF_ERROR(error.status());
   return request;
 }

@@ -21,6 +21,7 @@ struct RequestSettings {
 // The words start with the index's name. The message of an error is the text of the reply.
 absl::StatusOr<Request> ParseRequest(RequestKind kind, Args words,
                                      std::shared_ptr<const Definition> definition,
+                                     FunctionFinder find_function,
                                      const RequestSettings& settings = {});
 
 }  // namespace slotmesh::node::search

@@ -61,6 +61,7 @@ size_t Scanner::WordSize(std::string_view also) const {
 size_t Scanner::NumberSize() const {
   const std::string_view text = rest();
   size_t size = 0;
+  // Extends the number by `start` and the digits behind it, but only if there are such digits.
   const auto take_digits_after = [&](std::string_view start) {
     if (!EqualsIgnoreCase(text.substr(size, start.size()), start)) return false;
     size_t end = size + start.size();
@@ -89,8 +90,9 @@ std::string_view Scanner::Parameter() {
     return "";
   }
   expanded_bytes_ += found->second.size();
-  return error_.CheckLimit(expanded_bytes_, kQueryBytesMax, "bytes in the query") ? found->second
-                                                                                  : "";
+  // Each use counts, because a short query could otherwise repeat a large parameter many times.
+  if (!error_.CheckLimit(expanded_bytes_, kQueryBytesMax, "bytes in the query")) return "";
+  return found->second;
 }
 
 std::optional<std::string_view> Scanner::Quoted(char quote) {
@@ -130,7 +132,11 @@ double Scanner::Number() {
   const std::string_view text = Argument();
   const std::optional<double> number = ParseDouble(text);
   if (number) return negative ? -*number : *number;
-  is_parameter ? error_.Fail("Invalid numeric value (", text, ") for a parameter") : FailSyntax();
+  if (is_parameter) {
+    error_.Fail("Invalid numeric value (", text, ") for a parameter");
+  } else {
+    FailSyntax();
+  }
   return 0;
 }
 

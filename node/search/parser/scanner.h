@@ -20,7 +20,7 @@ std::string Unescaped(std::string_view text);
 
 class Scanner {
  public:
-  // Counts one level of kNestingMax while it exists.
+  // Counts one level of kNestingMax while it exists, which bounds the parsers' recursion.
   class Level {
    public:
     explicit Level(Scanner& scanner);

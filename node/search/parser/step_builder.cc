@@ -22,6 +22,7 @@ StepBuilder::StepBuilder(Request& request, FirstError& error)
     if (FindShown(name)) error.Fail("Property `", name, "` specified more than once");
     if (!name.empty()) Show(name, column);
     if (!vector.count) continue;
+    // Each shard finds its own nearest neighbours. This step keeps the nearest of them all.
     order_ = {{column}};
     AddStep(SortStep{.keys = order_, .end = *vector.count});
   }
@@ -45,6 +46,7 @@ ColumnId StepBuilder::AddValue(std::string_view name) {
   const std::optional<FieldId> id = FindField(definition_, name);
   if (!id || definition_.fields[*id].type != FieldType::kNumeric)
     return AddStored(name, Column::Source::kValue);
+  // The index has the number, so the document need not be loaded.
   return AddColumn({Column::Source::kIndexedNumber, *id});
 }
 
@@ -85,6 +87,7 @@ std::optional<ColumnId> StepBuilder::FindShown(std::string_view name) const {
 ColumnId StepBuilder::Resolve(std::string_view name) {
   if (const std::optional<ColumnId> column = FindShown(name)) return *column;
   if (grouped_) error_.Fail("Property `", name, "` not loaded nor in pipeline");
+  // After LOAD *, a name means the document's own value, and need not be in the schema.
   const ColumnId column = request_.all_fields ? AddValue(name) : AddSortable(name);
   Show(name, column);
   return column;
@@ -112,9 +115,10 @@ void StepBuilder::Group(GroupStep step) {
 }
 
 void StepBuilder::Sort(std::vector<SortKey> keys) {
-  if (open_sort_has_keys_) open_sort_.reset();
+  if (open_sort_has_keys_) open_sort_.reset();  // A second SORTBY starts a new step.
   if (open_sort_) {
-    // The keys may come from an APPLY behind the LIMIT.
+    // A LIMIT has opened the step. It moves to the end, because the keys may come from an APPLY
+    // behind that LIMIT.
     const auto limit = request_.steps.begin() + static_cast<ptrdiff_t>(*open_sort_);
     std::rotate(limit, limit + 1, request_.steps.end());
     open_sort_ = request_.steps.size() - 1;
@@ -136,13 +140,15 @@ void StepBuilder::Limit(uint64_t offset, uint64_t count) {
 void StepBuilder::Finish() {
   std::vector<Step>& steps = request_.steps;
   if (unlimited_sort_) std::get<SortStep>(steps[*unlimited_sort_]).end = kDefaultRows;
-  if (request_.query.has_knn()) FuseWithNearest();
-  for (size_t& at = request_.merge_step;; ++at) {
-    if (at == steps.size()) steps.emplace_back(SortStep());
-    MarkEarly(steps[at]);
-    if (std::holds_alternative<SortStep>(steps[at]) || std::holds_alternative<GroupStep>(steps[at]))
-      return;
-  }
+  if (request_.query.has_knn()) FuseSortWithKnn();
+  // The shards run the steps up to the first one that needs the rows of all shards.
+  const auto needs_all_rows = [](const Step& step) {
+    return std::holds_alternative<SortStep>(step) || std::holds_alternative<GroupStep>(step);
+  };
+  request_.merge_step = std::ranges::find_if(steps, needs_all_rows) - steps.begin();
+  // Without such a step, a sort by key gives an order that does not depend on the shards.
+  if (request_.merge_step == steps.size()) steps.emplace_back(SortStep());
+  for (size_t i = 0; i <= request_.merge_step; ++i) MarkEarly(steps[i]);
 }
 
 void StepBuilder::AddStep(Step step) {
@@ -159,8 +165,9 @@ SortStep& StepBuilder::OpenSort() {
   return std::get<SortStep>(request_.steps[*open_sort_]);
 }
 
-// A sort by distance right behind the KNN only narrows its rows.
-void StepBuilder::FuseWithNearest() {
+// A sort by distance right behind the KNN only narrows its rows. One step for both lets the shards
+// send fewer rows.
+void StepBuilder::FuseSortWithKnn() {
   std::vector<Step>& steps = request_.steps;
   const SortStep& nearest = std::get<SortStep>(steps[0]);
   SortStep* const next = steps.size() > 1 ? std::get_if<SortStep>(&steps[1]) : nullptr;

@@ -52,7 +52,7 @@ class StepBuilder {
   ColumnId AddStored(std::string_view name, Column::Source source);
   void AddStep(Step step);
   SortStep& OpenSort();
-  void FuseWithNearest();
+  void FuseSortWithKnn();
   void MarkEarly(const Expression& expression);
   void MarkEarly(const std::vector<SortKey>& keys);
   void MarkEarly(const Step& step);
@@ -62,8 +62,9 @@ class StepBuilder {
   FirstError& error_;
   bool grouped_ = false;
   std::vector<SortKey> order_;  // The order of the rows so far.
-  // Positions of SortSteps.
+  // The position of the SortStep that a further SORTBY or LIMIT may still join.
   std::optional<size_t> open_sort_;
+  // The position of the SortStep that no LIMIT has followed yet.
   std::optional<size_t> unlimited_sort_;
   bool open_sort_has_keys_ = false;
 };

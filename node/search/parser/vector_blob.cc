@@ -14,8 +14,9 @@ static_assert(std::endian::native == std::endian::little);
 struct BlobFloat16 {
   explicit operator float() const {
     const int exponent = bits >> 10 & 0x1f;
-    if (exponent == 0x1f) return NAN;
+    if (exponent == 0x1f) return NAN;  // Infinities too, because the caller refuses both.
     const auto fraction = static_cast<float>(bits & 0x3ff);
+    // In units of the smallest subnormal number, 2^-24. A normal number has an implied leading 1.
     const float units =
         exponent == 0 ? fraction : (fraction + 0x400) * static_cast<float>(1 << (exponent - 1));
     return units * ((bits & 0x8000) == 0 ? 0x1p-24f : -0x1p-24f);

@@ -13,6 +13,7 @@ bool IsWithinEdits(std::string_view a, std::string_view b, int edits) {
     const std::string_view whole_a = a;
     const std::string_view whole_b = b;
     if (TakeCodePoint(&a) == TakeCodePoint(&b)) continue;
+    // The first difference costs one edit: a substitution, an insertion or a deletion.
     return IsWithinEdits(a, b, edits - 1) || IsWithinEdits(whole_a, b, edits - 1) ||
            IsWithinEdits(a, whole_b, edits - 1);
   }
@@ -23,6 +24,7 @@ bool IsWithinEdits(std::string_view a, std::string_view b, int edits) {
 
 // After a mismatch, only the last star needs to take one more character.
 bool MatchesWildcard(std::string_view pattern, std::string_view text) {
+  // The rest of the pattern behind the last star, and the text that this rest is being tried on.
   std::optional<std::pair<std::string_view, std::string_view>> behind_star;
   while (!text.empty()) {
     if (pattern.starts_with('*')) {
@@ -32,8 +34,11 @@ bool MatchesWildcard(std::string_view pattern, std::string_view text) {
     }
     const bool takes_any = pattern.starts_with('?');
     if (pattern.size() > 1 && pattern[0] == '\\') pattern.remove_prefix(1);
-    if (!pattern.empty() && (TakeCodePoint(&pattern) == TakeCodePoint(&text) || takes_any))
-      continue;
+    if (!pattern.empty()) {
+      const int32_t wanted = TakeCodePoint(&pattern);
+      const int32_t found = TakeCodePoint(&text);
+      if (takes_any || wanted == found) continue;
+    }
     if (!behind_star.has_value()) return false;
     TakeCodePoint(&behind_star->second);
     pattern = behind_star->first;

@@ -11,6 +11,7 @@
 namespace slotmesh::node::search {
 namespace {
 
+// kNeedsWork is for capitals, the backslash, and all bytes outside ASCII.
 enum class ByteClass : uint8_t { kNeedsWork, kFolded, kSeparator };
 
 constexpr auto kByteClasses = [] {
@@ -27,6 +28,7 @@ ByteClass ClassOf(char c) { return kByteClasses[static_cast<uint8_t>(c)]; }
 
 void FoldNext(std::string_view* text, std::string* folded) {
   const int32_t code_point = TakeCodePoint(text);
+  // A byte that is not UTF-8 arrives negated, and std::abs restores it.
   if (code_point < 0x80) return folded->push_back(absl::ascii_tolower(std::abs(code_point)));
   uint8_t bytes[4];
   folded->append(bytes, bytes + utf8proc_encode_char(utf8proc_tolower(code_point), bytes));
@@ -39,12 +41,14 @@ bool SeparatesWords(char c) { return ClassOf(c) == ByteClass::kSeparator; }
 void ForEachWord(std::string_view text, absl::FunctionRef<void(std::string_view)> visit) {
   std::string folded;
   while (!text.empty()) {
+    // Most words are folded already, and are visited in place without a copy.
     size_t size = 0;
     while (size < text.size() && ClassOf(text[size]) == ByteClass::kFolded) ++size;
     std::string_view word = text.substr(0, size);
     text.remove_prefix(size);
     if (!text.empty() && !SeparatesWords(text[0])) {
-      for (folded = word; !text.empty() && !SeparatesWords(text[0]);) {
+      folded = word;
+      while (!text.empty() && !SeparatesWords(text[0])) {
         if (text[0] == '\\') text.remove_prefix(1);
         if (!text.empty()) FoldNext(&text, &folded);
       }

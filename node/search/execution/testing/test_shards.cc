@@ -6,6 +6,7 @@
 
 #include "node/resp/reply_reader.h"
 #include "node/resp/split_args.h"
+#include "node/search/execution/evaluate.h"
 #include "node/search/execution/merger.h"
 #include "node/search/parser/definition_words.h"
 #include "node/search/parser/request_parser.h"
@@ -72,7 +73,7 @@ absl::StatusOr<Request> TestShards::Parse(std::string_view line) const {
   const size_t kind = FindKeyword(words->front(), {"SEARCH", "AGGREGATE", "INFO"}).value_or(0);
   return ParseRequest(static_cast<RequestKind>(kind),
                       std::vector<std::string_view>(words->begin(), words->end()), definition_,
-                      {.default_dialect = 2});
+                      &FindFunction, {.default_dialect = 2});
 }
 
 absl::StatusOr<std::vector<ShardResult>> TestShards::RunShards(const Request& request) {

@@ -1,10 +1,13 @@
-// Carries the frames of search between the rounds that this node coordinates, its ShardService, and
-// the other members. Frames to this node itself are not encoded.
+// Connects the rounds that this node coordinates to the ShardService of each member.
 //
-// A receiver only records a frame and wakes its task. Engine thread only. Both classes borrow their
-// constructors' arguments.
-#ifndef SLOTMESH_NODE_SEARCH_CLUSTER_SWITCHBOARD_H_
-#define SLOTMESH_NODE_SEARCH_CLUSTER_SWITCHBOARD_H_
+// All frames of search share one tag on the cluster's links. The CallRouter passes a call to this
+// node's ShardService, and an answer to the Round that waits for it. A frame to this node itself
+// takes the same path, but is not encoded.
+//
+// A receiver only records a frame and wakes its task, so a local delivery never runs a query inside
+// another. Engine thread only. Both classes borrow their constructors' arguments.
+#ifndef SLOTMESH_NODE_SEARCH_CLUSTER_CALL_ROUTER_H_
+#define SLOTMESH_NODE_SEARCH_CLUSTER_CALL_ROUTER_H_
 
 #include <cstdint>
 #include <string>
@@ -20,9 +23,9 @@ namespace slotmesh::node::search {
 
 class Round;
 
-class Switchboard {
+class CallRouter {
  public:
-  Switchboard(const Site& site, Membership& cluster);
+  CallRouter(const SearchContext& context, Membership& cluster);
 
   void OnFrame(const slots::NodeId& from, std::string_view bytes);
   uint64_t bad_frames() const { return bad_frames_; }
@@ -40,12 +43,13 @@ class Switchboard {
   uint64_t bad_frames_ = 0;
 };
 
-// Drives one Coverage. Its destruction cancels the outstanding calls.
+// One request to all shards: it steps a Coverage, and sends the frames that the Coverage asks for.
+// Its destruction cancels the outstanding calls.
 class Round {
  public:
   // `task` is woken when Run() can continue.
-  Round(Switchboard& board, ScheduledTask& task, const Order& order, const slots::SlotSet& slots,
-        bool prefers_replicas);
+  Round(CallRouter& router, ScheduledTask& task, const QueryCall& query_call,
+        const slots::SlotSet& slots, bool prefers_replicas);
   ~Round();
   Round(const Round&) = delete;
   Round& operator=(const Round&) = delete;
@@ -53,22 +57,22 @@ class Round {
   // Returns coverage().done().
   bool Run(int64_t deadline_ns);
   Coverage& coverage() { return coverage_; }
-  std::string DescribeObstacle() const {
-    return coverage_.DescribeObstacle(*board_.cluster_.picture().map);
+  std::string DescribeWait() const {
+    return coverage_.DescribeWait(*router_.cluster_.picture().map);
   }
 
  private:
-  friend class Switchboard;
+  friend class CallRouter;
 
   void Perform(std::vector<Coverage::Output> outputs, uint32_t timeout_ms);
 
-  Switchboard& board_;
+  CallRouter& router_;
   ScheduledTask& task_;
-  const Order& order_;
+  const QueryCall& query_call_;
   const uint64_t id_;
   Coverage coverage_;
 };
 
 }  // namespace slotmesh::node::search
 
-#endif  // SLOTMESH_NODE_SEARCH_CLUSTER_SWITCHBOARD_H_
+#endif  // SLOTMESH_NODE_SEARCH_CLUSTER_CALL_ROUTER_H_

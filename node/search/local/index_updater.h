@@ -1,10 +1,16 @@
 // Keeps one Index equal to the keys of its database.
 //
-// The On methods only record a change, so they may run while queries read the index. A slot whose
-// keys were replaced together is "stale": its documents are removed, and then its keys are scanned.
-// Changes in a stale slot need no record. Engine thread only. Borrows the engine and the memory.
-#ifndef SLOTMESH_NODE_SEARCH_LOCAL_FOLLOWER_H_
-#define SLOTMESH_NODE_SEARCH_LOCAL_FOLLOWER_H_
+// A write cannot update the index itself, because queries may have frozen it. The On methods
+// therefore only record a change, and CatchUp() applies it later:
+//
+//   - A *touched* key, which was written or deleted, waits in a queue.
+//   - A *stale* slot had all its keys replaced, as by a move. Its documents are removed, and then
+//     its keys are scanned. Changes in it need no record until that scan begins. A new index starts
+//     with all slots stale.
+//
+// Engine thread only. Borrows the engine and the memory.
+#ifndef SLOTMESH_NODE_SEARCH_LOCAL_INDEX_UPDATER_H_
+#define SLOTMESH_NODE_SEARCH_LOCAL_INDEX_UPDATER_H_
 
 #include <cstdint>
 #include <memory>
@@ -20,16 +26,16 @@
 
 namespace slotmesh::node::search {
 
-// The slots in which the database with this index keeps its keys.
+// The slots in which this database keeps its keys. A whole database has one slot of its own.
 slots::SlotSet SlotsOfDatabase(const Keyspace& keyspace, int database);
 
-class Follower {
+class IndexUpdater {
  public:
-  Follower(const Engine& engine, IndexMemory& memory, int database,
-           std::shared_ptr<const Definition> definition);
-  ~Follower();
-  Follower(const Follower&) = delete;
-  Follower& operator=(const Follower&) = delete;
+  IndexUpdater(const Engine& engine, IndexMemory& memory, int database,
+               std::shared_ptr<const Definition> definition);
+  ~IndexUpdater();
+  IndexUpdater(const IndexUpdater&) = delete;
+  IndexUpdater& operator=(const IndexUpdater&) = delete;
 
   // REQUIRES: the index covers the key. `evicted` is also true for an expired key.
   void OnTouched(const HashedKey& key, bool evicted);
@@ -52,44 +58,48 @@ class Follower {
   const Index& index() const { return *index_; }
   const std::shared_ptr<const Definition>& definition() const { return definition_; }
   int database() const { return database_; }
-  slots::Slot SlotOf(const HashedKey& key) const { return whole_ ? database_ : key.slot; }
+  slots::Slot SlotOf(const HashedKey& key) const {
+    return is_whole_database_ ? database_ : key.slot;
+  }
   size_t backlog() const { return touched_.size(); }
   bool is_scanning() const { return scanning_; }
-  bool needs_maintenance() const { return needs_maintenance_ && !obsolete_; }
+  bool needs_maintenance() const { return needs_maintenance_ && !needs_rebuild_; }
 
  private:
   const Database& keys() const { return std::as_const(engine_.keyspace).database(database_); }
+  // These two return true once they are done.
   bool RemoveStale(Budget& budget);
   bool ScanStale(Budget& budget);
   void UpdateOldest(Budget& budget);
-  bool UpdateNamed(const std::optional<std::string>& key, Budget& budget);
+  // Returns false if there is no key.
+  bool UpdateIfAny(const std::optional<std::string>& key, Budget& budget);
   void Update(const HashedKey& key, Budget& budget);
-  void Measure();
-  void Report();
+  void MeasureMemory();
+  void ReportMemory();
 
   const Engine& engine_;
   IndexMemory& memory_;
   const int database_;
-  const bool whole_;
+  const bool is_whole_database_;
   const std::shared_ptr<const Definition> definition_;
   std::unique_ptr<Index> index_;
-  bool obsolete_ = false;
-  bool scanning_ = true;
+  bool needs_rebuild_ = false;  // CatchUp() must replace the index with an empty one.
+  bool scanning_ = true;        // A slot is stale, or is being scanned.
   bool needs_maintenance_ = false;
   TouchedKeys touched_;
 
-  slots::SlotSet stale_;  // Their scans have not begun.
-  slots::SlotSet removing_;
+  slots::SlotSet stale_;     // Their scans have not begun.
+  slots::SlotSet removing_;  // The slots whose documents `removal_cursor_` is removing.
   DocId removal_cursor_ = 0;
   slots::Slot scan_slot_ = 0;
   uint64_t scan_cursor_ = 0;  // 0 between two slots.
 
-  MemoryShare measured_;
-  MemoryShare reported_;
+  IndexBytes measured_;
+  IndexBytes reported_;
   uint64_t documents_ = 0;  // At the time of `measured_`.
-  uint64_t evicted_ = 0;    // About so many of them wait in `touched_` for their removal.
+  uint64_t evicted_ = 0;    // An estimate of those that are evicted, and wait in `touched_`.
 };
 
 }  // namespace slotmesh::node::search
 
-#endif  // SLOTMESH_NODE_SEARCH_LOCAL_FOLLOWER_H_
+#endif  // SLOTMESH_NODE_SEARCH_LOCAL_INDEX_UPDATER_H_

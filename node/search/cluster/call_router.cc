@@ -1,4 +1,4 @@
-#include "node/search/cluster/switchboard.h"
+#include "node/search/cluster/call_router.h"
 
 #include <algorithm>
 #include <functional>
@@ -10,36 +10,42 @@
 
 namespace slotmesh::node::search {
 
-Switchboard::Switchboard(const Site& site, Membership& cluster)
+CallRouter::CallRouter(const SearchContext& context, Membership& cluster)
     : cluster_(cluster),
-      service_(site, std::bind_front(&Switchboard::Send, this)),
-      last_round_(site.engine.random()) {}
+      service_(context, std::bind_front(&CallRouter::Send, this)),
+      last_round_(context.engine.random()) {}
 
-void Switchboard::OnFrame(const slots::NodeId& from, std::string_view bytes) {
+void CallRouter::OnFrame(const slots::NodeId& from, std::string_view bytes) {
+  // Only members may query this node's keys.
   if (cluster_.picture().Shown().FindNode(from) == nullptr) return;
-  if (std::optional<Frame> frame = DecodeFrame(bytes)) return Deliver(from, *std::move(frame));
-  ++bad_frames_;
+  std::optional<Frame> frame = DecodeFrame(bytes);
+  if (!frame) {
+    ++bad_frames_;
+    return;
+  }
+  Deliver(from, *std::move(frame));
 }
 
-bool Switchboard::Send(const slots::NodeId& to, Frame frame) {
+bool CallRouter::Send(const slots::NodeId& to, Frame frame) {
   if (to != cluster_.self()) return cluster_.Send(to, EncodeFrame(frame));
   Deliver(to, std::move(frame));
   return true;
 }
 
-void Switchboard::Deliver(const slots::NodeId& from, Frame frame) {
+void CallRouter::Deliver(const slots::NodeId& from, Frame frame) {
   Frame::Body& body = frame.body;
   if (auto* call = std::get_if<CallFrame>(&body))
     return service_.OnCall(from, frame.id, std::move(*call));
   if (std::holds_alternative<ProbeFrame>(body)) return service_.OnProbe(from, frame.id);
   if (std::holds_alternative<CancelFrame>(body)) return service_.OnCancel(from, frame.id);
+  // The remaining types are a shard's replies. Their round may have ended or been cancelled.
   const auto found = rounds_.find(frame.id.round);
   if (found == rounds_.end()) return;
   Round& round = *found->second;
   if (auto* part = std::get_if<PartFrame>(&body)) {
     if (part->ends_window) {
-      Send(from, {frame.id, ProbeFrame()});
-      round.task_.Wake();  // The results may have become too large.
+      Send(from, {frame.id, ProbeFrame()});  // Acknowledges the window.
+      round.task_.Wake();  // The round fails if the results have become too large.
     }
     return round.coverage_.OnPart(frame.id.call, std::move(part->bytes));
   }
@@ -48,21 +54,21 @@ void Switchboard::Deliver(const slots::NodeId& from, Frame frame) {
   round.task_.Wake();
 }
 
-Round::Round(Switchboard& board, ScheduledTask& task, const Order& order,
+Round::Round(CallRouter& router, ScheduledTask& task, const QueryCall& query_call,
              const slots::SlotSet& slots, bool prefers_replicas)
-    : board_(board),
+    : router_(router),
       task_(task),
-      order_(order),
-      id_(++board.last_round_),
+      query_call_(query_call),
+      id_(++router.last_round_),
       // A query may have two rounds, and the second ones must not all reach the same replica.
-      coverage_(slots, {.self = board.cluster_.self(),
+      coverage_(slots, {.self = router.cluster_.self(),
                         .prefers_replicas = prefers_replicas,
-                        .spread = id_ / 2}) {
-  board_.rounds_[id_] = this;
+                        .replica_choice = id_ / 2}) {
+  router_.rounds_[id_] = this;
 }
 
 Round::~Round() {
-  board_.rounds_.erase(id_);
+  router_.rounds_.erase(id_);
   Perform(coverage_.Abandon(), 0);
 }
 
@@ -71,8 +77,8 @@ bool Round::Run(int64_t deadline_ns) {
   constexpr int64_t kMarginMillisMax = 50;
   const int64_t now_ns = task_.now_ns();
   const int64_t left_ms = std::max<int64_t>(deadline_ns - now_ns, 0) / kNanosPerMilli;
-  Perform(coverage_.Advance(now_ns, board_.cluster_.picture()),
-          left_ms - std::min(left_ms / 10, kMarginMillisMax));
+  const int64_t margin_ms = std::min(left_ms / 10, kMarginMillisMax);
+  Perform(coverage_.Advance(now_ns, router_.cluster_.picture()), left_ms - margin_ms);
   if (!coverage_.done()) task_.WakeAt(coverage_.next_step_ns());
   return coverage_.done();
 }
@@ -80,11 +86,12 @@ bool Round::Run(int64_t deadline_ns) {
 void Round::Perform(std::vector<Coverage::Output> outputs, uint32_t timeout_ms) {
   for (Coverage::Output& output : outputs) {
     const auto send = [&](Frame::Body body) {
-      return board_.Send(output.node, {{id_, output.call}, std::move(body)});
+      return router_.Send(output.node, {{id_, output.call}, std::move(body)});
     };
     switch (output.type) {
       case Coverage::Output::Type::kCall:
-        if (send(CallFrame{order_, std::move(output.assignment), timeout_ms})) break;
+        if (send(CallFrame{query_call_, std::move(output.assignment), timeout_ms})) break;
+        // The call is known to be lost, so its retry need not wait for a probe.
         coverage_.OnAnswer(task_.now_ns(), output.call,
                            {{CallOutcome::kRefused, "it cannot be reached"}});
         break;
