@@ -304,7 +304,8 @@ Message Machine::MakeMessage(Kind kind, const slots::NodeId& to) {
                   .load_permille = local_.load_permille,
                   .protocol = options_.protocol,
                   .held_keys = local_.held_keys,
-                  .stored = local_.held_keys.has_value() ? local_.stored : StoredPosition()};
+                  .stored = local_.held_keys.has_value() ? local_.stored : StoredPosition(),
+                  .kept_offset = local_.held_keys.has_value() ? local_.kept_offset : 0};
   if (IsReportDue(table_.members().size(), now_, options_.beat_interval())) {
     message.beat.report = local_.report;
   }

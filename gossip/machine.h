@@ -64,6 +64,7 @@ struct LocalChange {
   std::string report = {};
   bool leads = false;  // This node is the ledger's leader in `ledger_term`.
   StoredPosition stored = {};
+  uint64_t kept_offset = 0;
 };
 // A stream to or from the peer stands, or has ended. One per peer counts, whoever opened it.
 struct LinkUp {

@@ -30,7 +30,8 @@ size_t SizeOf(const Beat& beat) {
          VarintField(beat.replication_offset) + VarintField(beat.load_permille) +
          VarintField(beat.protocol) + (beat.held_keys ? 1 + VarintSize(*beat.held_keys) : 0) +
          (beat.report.empty() ? 0 : Nested(beat.report.size())) +
-         Fixed64Field(beat.stored.history) + VarintField(beat.stored.offset);
+         Fixed64Field(beat.stored.history) + VarintField(beat.stored.offset) +
+         (beat.kept_offset == 0 ? 0 : 1 + VarintField(beat.kept_offset));  // A tag of two bytes.
 }
 
 size_t SizeOf(const MemberRecord& record) {

@@ -67,6 +67,8 @@ struct Beat {
   // The sender's condition, for operators. Gossip does not read it. At most kReportBytesMax.
   std::string report = {};
   StoredPosition stored = {};  // Only with `held_keys`, from protocol 6 on.
+  // Only with `held_keys`: the offset up to which those keys are current. 0 if it is unknown.
+  uint64_t kept_offset = 0;
 };
 
 // What a node holds of one member.

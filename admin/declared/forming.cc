@@ -89,13 +89,30 @@ FormingStep Gather(const Standing& own, const Survey& survey) {
   return {.kind = FormingKind::kForm, .text = "all nodes have joined, and get their roles"};
 }
 
+// The node's removal is at least `removed_for` old.
+FormingStep JudgeFormerCopy(const Standing& own, const Survey& survey, absl::Duration removed_for) {
+  const auto confirms = [&](const SeedAnswer& seed) {
+    const std::optional<Standing>& node = seed.standing;
+    return node.has_value() && node->history == History::kFormed && node->decides &&
+           !IsOfOtherCluster(own, *node) && node->primaries_heard_within < removed_for;
+  };
+  if (std::ranges::none_of(survey, confirms))
+    return Wait("this node keeps its keys until each shard of its former cluster serves");
+  return {.kind = FormingKind::kDiscardCopy,
+          .text = "discarding the keys from before this node's removal, because each shard serves"};
+}
+
 }  // namespace
 
 FormingStep FormingMachine::Step(const Declaration& declared, const Standing& own,
                                  const Survey& survey, absl::Time now) {
   const std::optional<absl::Time> stuck_at = std::exchange(stuck_at_, std::nullopt);
-  if (std::exchange(log_, own.log) != own.log) stuck_for_ = absl::ZeroDuration();
+  if (std::exchange(log_, own.log) != own.log) {
+    stuck_for_ = absl::ZeroDuration();
+    in_log_since_ = now;
+  }
   if (own.history == History::kUnknown) return Wait("this node does not know its cluster yet");
+  if (own.removed_while_down) return JudgeFormerCopy(own, survey, now - in_log_since_);
   if (own.history == History::kOwnData) {
     return Wait(
         "this node holds keys from elsewhere. To form a cluster with them, run slotmesh create. To "

@@ -6,6 +6,9 @@
 // steps need a survey in which all addresses answer, all are fresh, and the declared nodes are
 // among them (SAFETY 29). Silence never counts as consent, so no timeout forms a cluster.
 //
+// A node that the cluster removed while it was down may hold the last copy of a shard. It discards
+// its keys only after each primary has shown a sign of life since then (SAFETY 61).
+//
 // A step machine without I/O or clock. Thread-compatible.
 #ifndef SLOTMESH_ADMIN_DECLARED_FORMING_H_
 #define SLOTMESH_ADMIN_DECLARED_FORMING_H_
@@ -32,9 +35,10 @@ using Survey = std::vector<SeedAnswer>;
 struct FormingStep {
   enum class Kind : uint8_t {
     kWait,
-    kMeet,       // Join the node at `host` and `bus_port`.
-    kForm,       // All nodes are in this node's log. Its leader may give out the slots.
-    kStartOver,  // Leave the log under a new id. It lost a node before it had any slots.
+    kMeet,         // Join the node at `host` and `bus_port`.
+    kForm,         // All nodes are in this node's log. Its leader may give out the slots.
+    kStartOver,    // Leave the log under a new id. It lost a node before it had any slots.
+    kDiscardCopy,  // Remove the keys that this node had before its removal.
   };
   Kind kind = Kind::kWait;
   std::string text;  // What the node does or waits for, for the log and for `check`.
@@ -53,6 +57,7 @@ class FormingMachine {
 
  private:
   slots::LogId log_;
+  absl::Time in_log_since_;
   // Time spent stuck in `log_`. A survey with an obstacle pauses the count and does not reset it,
   // because other nodes are obstacles for a moment whenever they start over.
   absl::Duration stuck_for_;

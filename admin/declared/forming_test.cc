@@ -70,6 +70,20 @@ TEST(Forming, Safety29OnlyTheDeclaredNodesAreEnough) {
   EXPECT_EQ(StepOf(0, with_arbiter).kind, FormingKind::kWait);
 }
 
+TEST(Forming, Safety61ARemovedNodeKeepsItsKeysUntilEachPrimaryWasHeardSinceThen) {
+  Survey survey = {Seed(0, 0, History::kOwnData), Seed(1, 9, History::kFormed)};
+  survey[0].standing->removed_while_down = true;
+  FormingMachine machine;
+  const auto step_at = [&](int second, absl::Duration primaries_heard_within) {
+    survey[1].standing->primaries_heard_within = primaries_heard_within;
+    return machine.Step(kDeclared, *survey[0].standing, survey, absl::FromUnixSeconds(second)).kind;
+  };
+  EXPECT_EQ(step_at(100, absl::Seconds(1)), FormingKind::kWait);
+  EXPECT_EQ(step_at(102, absl::Seconds(3)), FormingKind::kWait) << "a primary has just died";
+  EXPECT_EQ(step_at(200, absl::InfiniteDuration()), FormingKind::kWait);
+  EXPECT_EQ(step_at(300, absl::Seconds(1)), FormingKind::kDiscardCopy);
+}
+
 TEST(Forming, OneMemberThatDecidesIsEnoughToJoin) {
   const FormingStep step = StepOf(0, {Seed(0, 0), {.host = "1"}, Seed(2, 9, History::kFormed)});
   EXPECT_EQ(step.kind, FormingKind::kMeet);

@@ -55,6 +55,8 @@ absl::Duration Reconciler::Form(const Declaration& declared) {
     control_.Meet(step.host, /*port=*/0, step.bus_port, kMeetTimeout).IgnoreError();
   } else if (step.kind == FormingStep::Kind::kStartOver) {
     control_.StartOver(kStepTimeout).IgnoreError();
+  } else if (step.kind == FormingStep::Kind::kDiscardCopy) {
+    control_.DiscardFormerCopy(slots::NodeId()).IgnoreError();
   }
   return pause;
 }

@@ -38,17 +38,21 @@ bool IsPromotedUnasked(const ClusterView& view, const NodeId& replica) {
 }
 
 // The live replica with the newest data, or nothing if no live replica has finished loading any.
-// Restarted replicas have no offset, and may be newer than one that has. The last in-sync set then
-// says most, and after it the number of keys.
+// The last in-sync set says most, and after it the offsets. The number of keys decides only if a
+// replica cannot name its offset, as after a restart of an older release.
 std::optional<NodeId> BestCopy(const ClusterView& view, const ShardInfo& shard) {
   const auto is_usable = [&](const NodeId& id) {
     return view.CopyOf(id) != CopyState::kNone && !Shows(view, id, Symptom::kLoading);
   };
-  const bool all_have_offsets = std::ranges::all_of(shard.replicas, [&](const NodeId& id) {
-    return !is_usable(id) || view.StateOf(id).replication_offset > 0;
-  });
+  const auto offset_of = [&](const NodeId& id) {
+    const NodeState& state = view.StateOf(id);
+    // A kept offset of 1 stands for files that do not record one.
+    return std::max(state.replication_offset, state.kept_offset > 1 ? state.kept_offset : 0);
+  };
+  const bool all_have_offsets = std::ranges::all_of(
+      shard.replicas, [&](const NodeId& id) { return !is_usable(id) || offset_of(id) > 0; });
   const auto rank = [&](const NodeId& id) {
-    const uint64_t offset = view.StateOf(id).replication_offset;
+    const uint64_t offset = offset_of(id);
     return std::tuple(IsPromotedUnasked(view, id), view.StateOf(id).lacked_modules.empty(),
                       std::ranges::binary_search(shard.in_sync, id),
                       all_have_offsets ? offset : KeysOf(view, id), offset, KeysOf(view, id));

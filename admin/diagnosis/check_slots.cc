@@ -35,12 +35,14 @@ void CheckCoverage(const ClusterView& view, Findings* out) {
                            Counted(KeysOf(view, view.myself), "key"),
                            ", because no member of its shard has confirmed another");
     finding.consequence = "It may be the last copy, and nobody serves it.";
+    // This order matters in a declared cluster, whose nodes discard a copy once each shard serves.
     finding.advice = StrCat(
-        "If the shard serves with all its keys, FLUSHALL removes this copy. Otherwise give up the "
-        "shard in its cluster, let this node serve the copy, and then run slotmesh import ",
+        "If the shard serves with all its keys, FLUSHALL removes this copy. Otherwise let this "
+        "node serve the copy, give up the shard in its cluster, and run slotmesh import ",
         ShellWord(Address(view, view.myself)),
-        " --once --replace in the cluster. Whole databases need a second import, between single "
-        "ports. To serve the copy");
+        " --once --replace there. The import overwrites what clients have written to those keys "
+        "since then. Whole databases need a second import, between single ports. To serve the "
+        "copy");
     finding.command =
         Call(view, view.myself, StrCat("CLUSTER ADDSLOTSRANGE 0 ", slots::kSlotCount - 1));
   } else if (view.map->assigned_slots() == 0) {

@@ -126,6 +126,19 @@ TEST(Check, OfRestartedReplicasTheOneThatWasInSyncIsAdvisedEvenWithFewerKeys) {
   EXPECT_THAT(First(test).advice, HasSubstr("would replace that of 127.0.0.1:7004"));
 }
 
+TEST(Check, OfRestartedReplicasTheOneWhoseFilesAreAheadIsAdvisedEvenWithFewerKeys) {
+  TestView test(/*replicas=*/true);
+  test.AddReplica(7, 2);
+  test.map.shards[1].in_sync = {TestNode(2)};
+  test.node(2).health = NodeHealth::kFailed;
+  test.node(5).replication_offset = test.node(7).replication_offset = 0;
+  test.report(7).keys = 10;
+  test.node(7).kept_offset = 9000;
+  EXPECT_THAT(First(test).command, HasSubstr("failover 127.0.0.1:7004")) << "an offset is unknown";
+  test.node(5).kept_offset = 8000;
+  EXPECT_THAT(First(test).command, HasSubstr("failover 127.0.0.1:7006"));
+}
+
 TEST(Check, AnEmptyPrimaryWaitsForItsReplicasBeforeItIsAccepted) {
   TestView test(/*replicas=*/true);
   test.report(2).Set(Symptom::kDataMissing);

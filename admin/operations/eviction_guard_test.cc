@@ -61,6 +61,38 @@ TEST_F(EvictionGuardTest, AMoveIsJudgedByTheBytesOfItsOwnSlots) {
   EXPECT_EQ(cluster_.Shard(TestShard(1)).slots.ToString(), "0-1");
 }
 
+// The first part of the plan has no keys. The second has those of slot 1000.
+TEST(EvictionGuard, Safety62APlanIsJudgedAgainOnceAnotherMoveHasFilledItsTarget) {
+  class Caches : public FakeControl {
+   public:
+    Caches() : FakeControl(TestMapData({"0-8191", "8192-16382", "16383"})) {
+      slot_loads_ = {{1000, {.keys = 4000, .bytes = 4'000'000}}};
+    }
+    absl::StatusOr<DataSizes> SizesOf(const slots::NodeId& node) override {
+      const bool is_filled = node == TestNode(2) && Shard(TestShard(2)).slots.Contains(16383);
+      const uint64_t bytes = is_filled ? 9'000'000 : 4'000'000;
+      return DataSizes{.hash_slot_bytes = bytes,
+                       .hash_slot_keys = bytes / 1000,
+                       .counted_bytes = bytes,
+                       .limit = {12'000'000, "allkeys-lru"}};
+    }
+  } cluster;
+  const auto move_beside = [&](const ProgressReport& report) {
+    if (report.slots_done != kSlotsPerMove) return;
+    cluster.Shard(TestShard(3)).slots = {};
+    cluster.Shard(TestShard(2)).slots.Add(16383);
+  };
+  Operations operations(cluster, {.now = [] { return absl::UnixEpoch(); },
+                                  .sleep = [](absl::Duration) {},
+                                  .cancelled = [] { return false; },
+                                  .report = move_beside,
+                                  .forecasts_evictions = true});
+  const absl::Status status = operations.MoveSlots("7001", slots::SlotSet::Of(0, 1023));
+  EXPECT_THAT(std::string(status.message()),
+              testing::AllOf(testing::HasSubstr("after 512 of 1024"), testing::HasSubstr("evict")));
+  EXPECT_TRUE(cluster.Shard(TestShard(1)).slots.Contains(1000));
+}
+
 TEST_F(EvictionGuardTest, SlotsThatCannotBeMeasuredCountAsEquallyLarge) {
   cluster_.silent_about_load_ = TestNode(1);
   EXPECT_THAT(RefusalOfMove(4096, 8191), testing::HasSubstr("(6.50 MB)"));

@@ -21,6 +21,8 @@ namespace slotmesh::admin {
 
 inline constexpr int kSlotsPerMove = 512;
 inline constexpr absl::Duration kPollEvery = absl::Milliseconds(50);
+// Between two attempts of a change that an election or a restart has held up.
+inline constexpr absl::Duration kRetryEvery = absl::Milliseconds(500);
 inline constexpr absl::Duration kStepTimeout = absl::Seconds(15);  // One call of ClusterControl.
 inline constexpr absl::Duration kSettleTimeout =
     absl::Seconds(60);                                           // Until a change shows everywhere.

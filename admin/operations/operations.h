@@ -42,6 +42,8 @@ class Operations {
   Operations(const Operations&) = delete;
   Operations& operator=(const Operations&) = delete;
 
+  const OperationEnvironment& environment() const { return environment_; }
+
   // Of fresh nodes. Those that own slots with keys keep them until the cluster serves all slots,
   // and then give the others their share.
   absl::Status Form(const std::vector<NodeAddress>& others, int replicas);

@@ -6,6 +6,7 @@
 
 #include "admin/operations/eviction_guard.h"
 #include "admin/operations/stranded_guard.h"
+#include "admin/view/poll.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
@@ -33,6 +34,16 @@ std::string CargoOf(const Move& move) {
 bool Owns(const slots::SlotMap& map, const slots::ShardId& shard, const slots::SlotSet& slots) {
   const slots::ShardInfo* const info = map.FindShard(shard);
   return info != nullptr && info->slots.ContainsAll(slots);
+}
+
+// The slots and databases that the targets of `plan` have, apart from those that it brings them.
+slots::SlotSet OtherSlotsOfTargets(const slots::SlotMap& map, const Plan& plan) {
+  slots::SlotSet owned;
+  for (const Move& move : plan) {
+    if (const slots::ShardInfo* const target = map.FindShard(move.to)) owned |= target->slots;
+  }
+  for (const Move& move : plan) owned -= move.slots;
+  return owned;
 }
 
 }  // namespace
@@ -81,6 +92,23 @@ void PlanRunner::WarnOfStaleReplicas(const Plan& plan) {
   }
 }
 
+// The layout claim does not hold back CLUSTER MIGRATESLOTS, the automatic balancer, or an operator
+// who began while this member was frozen. Slots that they bring a target outdate the forecast.
+absl::Status PlanRunner::CheckRest(const Plan& plan) {
+  ASSIGN_OR_RETURN(const ClusterView view, control_.View());
+  const slots::SlotSet beside = OtherSlotsOfTargets(*view.map, plan);
+  if (checked_beside_.has_value() && checked_beside_->ContainsAll(beside)) return absl::OkStatus();
+  checked_beside_ = beside;
+  Plan rest = plan;
+  for (Move& move : rest) {
+    if (const slots::ShardInfo* const target = view.map->FindShard(move.to))
+      move.slots -= target->slots;
+  }
+  std::erase_if(rest, [](const Move& move) { return move.slots.empty(); });
+  RETURN_IF_ERROR(GuardStrandedKeys(control_, environment_, rest));
+  return EvictionGuard(control_, environment_).CheckPlan(rest);
+}
+
 absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
   const int total = CountSlots(plan);
   environment_.report({.phase = "plan", .slots_total = total, .plan = plan});
@@ -89,8 +117,8 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
     return absl::OkStatus();
   }
   WarnOfStaleReplicas(plan);
-  RETURN_IF_ERROR(GuardStrandedKeys(control_, environment_, plan));
-  RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPlan(plan));
+  checked_beside_.reset();
+  RETURN_IF_ERROR(CheckRest(plan));
   if (dry_run) {
     environment_.Report("done", StrCat("would ", DescribePlan(plan, "assign", "move")), true);
     return absl::OkStatus();
@@ -106,7 +134,9 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
   // become a replica (cluster-allow-replica-migration).
   for (const Move& move : plan) {
     if (!move.database.has_value()) continue;
-    if (auto status = RunDatabaseMove(move, &progress); !status.ok()) {
+    absl::Status status = CheckRest(plan);
+    if (status.ok()) status = RunDatabaseMove(move, &progress);
+    if (!status.ok()) {
       return Prefixed(status, StrCat("after ", progress.databases_done, " of ",
                                      Counted(CountDatabases(plan), "database"), ": "));
     }
@@ -116,14 +146,16 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
   for (const Move& move : plan) {
     if (move.from.is_zero() || move.database.has_value()) continue;
     for (const Move& part : CutMove(move)) {
-      if (auto status = RunMove(part, &progress); !status.ok()) {
+      absl::Status status = CheckRest(plan);
+      if (status.ok()) status = RunMove(part, &progress);
+      if (!status.ok()) {
         return Prefixed(status, StrCat("after ", progress.slots_done, " of ", total, " slots: "));
       }
       progress.slots_done += part.slots.count();
       environment_.report(progress);
     }
   }
-  // The forecast knows neither the writes of clients nor moves that other tools have begun.
+  // The forecast knows neither the writes of clients nor moves of others that still run.
   const uint64_t evicted = EvictionGuard(control_, environment_).CountEvictions(plan);
   if (evicted > evicted_before) {
     environment_.Report("risk",
@@ -151,17 +183,15 @@ absl::Status PlanRunner::RunDatabaseMove(const Move& move, ProgressReport* progr
 }
 
 absl::Status PlanRunner::RunMove(const Move& move, ProgressReport* progress) {
-  const absl::Time end = environment_.now() + kSettleTimeout;
   absl::StatusOr<std::string> id;
-  for (;;) {
+  for (Poll poll(environment_, kSettleTimeout, kRetryEvery); poll.Next();) {
     if (environment_.cancelled()) return absl::CancelledError("the caller has gone");
     id = control_.StartMove(move.from, move.to, move.slots, kStepTimeout);
-    if (id.ok()) break;
     // An election, or the restart of a primary.
     const bool passes = absl::IsUnavailable(id.status()) || absl::IsAborted(id.status());
-    if (!passes || environment_.rehearses || environment_.now() >= end) return id.status();
-    environment_.sleep(10 * kPollEvery);
+    if (!passes || environment_.rehearses) break;
   }
+  RETURN_IF_ERROR(id.status());
   const absl::StatusOr<ClusterView> view = control_.View();
   const slots::ShardInfo* const from = view.ok() ? view->map->FindShard(move.from) : nullptr;
   const slots::NodeId source = from == nullptr ? slots::NodeId() : from->primary;

@@ -5,6 +5,7 @@
 #ifndef SLOTMESH_ADMIN_OPERATIONS_PLAN_RUNNER_H_
 #define SLOTMESH_ADMIN_OPERATIONS_PLAN_RUNNER_H_
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -33,12 +34,15 @@ class PlanRunner {
 
  private:
   void WarnOfStaleReplicas(const Plan& plan);
+  // Runs the guards for the moves of `plan` that are left, unless their last result still holds.
+  absl::Status CheckRest(const Plan& plan);
   absl::Status RunMove(const Move& move, ProgressReport* progress);
   // Adds the keys and bytes of the move to *progress, as far as they were reported while it ran.
   absl::Status WaitForMove(const std::string& id, const Move& move, ProgressReport* progress);
 
   ClusterControl& control_;
   const OperationEnvironment& environment_;
+  std::optional<slots::SlotSet> checked_beside_;  // The targets' other slots at the last check.
 };
 
 }  // namespace slotmesh::admin

@@ -130,7 +130,8 @@ absl::StatusOr<Standing> AskStanding(bus::Authenticator& auth, const std::string
                   .history = static_cast<History>(reply->history()),
                   .log = *log,
                   .decides = reply->decides(),
-                  .arbiter = reply->arbiter()};
+                  .arbiter = reply->arbiter(),
+                  .primaries_heard_within = absl::Milliseconds(reply->primaries_heard_within_ms())};
 }
 
 absl::StatusOr<bool> AskHasOnlySharedPassword(bus::Authenticator& auth, const std::string& ip,

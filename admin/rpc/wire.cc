@@ -38,6 +38,7 @@ void AddState(const NodeState& state, wire::Node* out) {
   out->set_boot(state.boot);
   out->set_heard_ms(absl::ToDoubleMilliseconds(state.heard_ago));
   out->set_replication_offset(state.replication_offset);
+  if (state.shard_keys.has_value()) out->set_shard_keys(*state.shard_keys);
   out->set_map_sequence(state.map_sequence);
   out->set_lacks_module(!state.lacked_modules.empty());
   if (!state.report.has_value()) return;
@@ -240,6 +241,7 @@ wire::StandingReply ToWire(const Standing& standing) {
   reply.set_log(standing.log.ToHex());
   reply.set_decides(standing.decides);
   reply.set_arbiter(standing.arbiter);
+  reply.set_primaries_heard_within_ms(absl::ToInt64Milliseconds(standing.primaries_heard_within));
   return reply;
 }
 

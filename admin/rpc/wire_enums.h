@@ -39,6 +39,17 @@ inline std::optional<LinkState> LinkOf(const wire::Node& node) {
 inline bool IsPrimary(const wire::Node& node) { return RoleOf(node) == NodeRole::kPrimary; }
 inline bool IsReplica(const wire::Node& node) { return RoleOf(node) == NodeRole::kReplica; }
 inline bool IsOnline(const wire::Node& node) { return HealthOf(node) == NodeHealth::kOnline; }
+
+// The copy that a replica last reported. ClusterView::CopyOf() is the same for an online one.
+inline CopyState CopyOf(const wire::Node& replica) {
+  return node::CopyStateOf(
+      {.offset = replica.replication_offset(),
+       .shard_keys = replica.has_shard_keys() ? replica.shard_keys() : replica.keys(),
+       .lacks_synced_writes = replica.lacks_synced_writes()});
+}
+// True for a replica that can catch up with its primary without a full sync, as a hand-over needs.
+inline bool FollowsStream(const wire::Node& replica) { return replica.replication_offset() > 0; }
+
 inline bool IsServing(const wire::ClusterStatus& status) { return status.state() == "ok"; }
 
 }  // namespace slotmesh::admin

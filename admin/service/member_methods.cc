@@ -6,6 +6,8 @@
 #include "absl/functional/function_ref.h"
 #include "admin/declared/declaration.h"
 #include "admin/operations/accept_empty.h"
+#include "admin/operations/eviction_guard.h"
+#include "admin/operations/join_node.h"
 #include "admin/operations/operations.h"
 #include "admin/operations/recover_quorum.h"
 #include "admin/rpc/admin.pb.h"
@@ -97,10 +99,34 @@ absl::Status OnForm(RunningCall& call, const wire::FormRequest& request) {
   });
 }
 
+// The steps of replace-node after the join of `node`.
+absl::Status RehearseReplacement(ClusterControl& control, const OperationEnvironment& environment,
+                                 const NodeAddress& node, const std::string& old_name) {
+  ASSIGN_OR_RETURN(const ClusterView view, control.View());
+  ASSIGN_OR_RETURN(const slots::NodeInfo old, FindMember(*view.map, old_name));
+  const slots::ShardInfo* const shard = view.map->ShardOf(old.id);
+  if (shard != nullptr && shard->primary == old.id) {
+    for (const slots::NodeId& id : shard->replicas) {
+      // A rehearsal invents an id for a node that it cannot ask.
+      const slots::NodeInfo& replica = *view.map->FindNode(id);
+      if (id != node.id && !HasAddress(replica, node)) continue;
+      RETURN_IF_ERROR(EvictionGuard(control, environment).CheckPromotion(id));
+      RETURN_IF_ERROR(control.PromoteMember(replica, /*cause=*/""));
+      break;
+    }
+  }
+  OperationEnvironment without_consent = environment;
+  without_consent.accepted = {};  // The consent of replace-node does not extend to the removal.
+  return Operations(control, without_consent).RemoveNode(old_name);
+}
+
 absl::Status OnAddNode(RunningCall& call, const wire::AddNodeRequest& request) {
   ASSIGN_OR_RETURN(const NodeAddress node, ReadAddress(request.node()));
   return Operate(call, ConsentOf(request), [&](Operations& operations) {
     RETURN_IF_ERROR(operations.AddNode(node, request.replica_of()));
+    if (call.dry_run && !request.replaces().empty())
+      return RehearseReplacement(call.control(), operations.environment(), node,
+                                 request.replaces());
     return AwaitAllMembers(call);
   });
 }

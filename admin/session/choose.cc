@@ -71,13 +71,13 @@ std::string PrimaryIdOf(const wire::ClusterStatus& status, const wire::Node& nod
 const wire::Node* BestReplica(const wire::ClusterStatus& status, const std::string& shard,
                               absl::FunctionRef<bool(const wire::Node&)> is_candidate) {
   const auto rank = [](const wire::Node& node) {
-    return std::tuple(!node.lacks_synced_writes(), LinkOf(node) == LinkState::kUp,
+    return std::tuple(CopyOf(node), !node.lacks_synced_writes(), LinkOf(node) == LinkState::kUp,
                       !node.no_failover(), node.replication_offset());
   };
   const wire::Node* best = nullptr;
   for (const wire::Node& node : status.nodes()) {
-    const bool able =
-        node.shard() == shard && IsReplica(node) && IsOnline(node) && node.replication_offset() > 0;
+    const bool able = node.shard() == shard && IsReplica(node) && IsOnline(node) &&
+                      CopyOf(node) != CopyState::kNone;
     if (!able || node.lacks_module() || !is_candidate(node)) continue;
     if (best == nullptr || rank(node) > rank(*best)) best = &node;
   }

@@ -10,6 +10,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "admin/rpc/admin.pb.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/view/member_name.h"
 
 namespace slotmesh::admin {
@@ -38,11 +39,12 @@ std::vector<const wire::Node*> SortedByAddress(const wire::ClusterStatus& status
 const wire::Node* PrimaryOf(const wire::ClusterStatus& status, const std::string& shard);
 // The id of a replica's primary. Empty for other roles, and if the shard has no primary.
 std::string PrimaryIdOf(const wire::ClusterStatus& status, const wire::Node& node);
-// The online replica that should replace the shard's primary. It has data and the required modules.
-// Preferred, in this order: in sync, linked, without cluster-replica-no-failover, furthest ahead.
-// Null if there is none.
-const wire::Node* BestReplica(const wire::ClusterStatus& status, const std::string& shard,
-                              absl::FunctionRef<bool(const wire::Node&)> is_candidate = AnyMember);
+// The online replica that should replace the shard's primary. It has a copy and the required
+// modules. Preferred, in this order: in sync, linked, without cluster-replica-no-failover, furthest
+// ahead. Null if there is none. The default candidates are those to which a primary can hand over.
+const wire::Node* BestReplica(
+    const wire::ClusterStatus& status, const std::string& shard,
+    absl::FunctionRef<bool(const wire::Node&)> is_candidate = FollowsStream);
 // Ids of all members, shard by shard, replicas before their primary; those without a shard first.
 std::vector<std::string> RestartOrder(const wire::ClusterStatus& status);
 

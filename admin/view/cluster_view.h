@@ -71,6 +71,7 @@ struct NodeState {
   std::vector<std::string> lacked_modules = {};  // Required ones, each as DescribeRequirement().
   // The keys of its shard on a replica without an offset. Absent if it has not counted them.
   std::optional<uint64_t> shard_keys = std::nullopt;
+  uint64_t kept_offset = 0;  // Up to which those keys are current. 0 if it is unknown.
 };
 
 enum class MoveStage { kPlanned, kCopying, kFenced, kCommitted, kAborted };
@@ -132,6 +133,8 @@ struct ClusterView {
   // Slots of other shards of which this primary holds keys, without the open ones.
   slots::SlotSet stranded_slots = {};
   bool has_seen_removal = false;  // This process has seen a member leave the cluster.
+  // This node holds the keys that it had when its cluster removed it while it was down.
+  bool removed_while_down = false;
 
   // The member's entry in `nodes`. Without an entry it counts as online, and has no report.
   const NodeState& StateOf(const slots::NodeId& id) const;

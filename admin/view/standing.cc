@@ -1,5 +1,6 @@
 #include "admin/view/standing.h"
 
+#include <algorithm>
 #include <optional>
 
 namespace slotmesh::admin {
@@ -15,6 +16,19 @@ History HistoryOf(const ClusterView& view) {
   return assigned > 0 || own->keys > 0 ? History::kOwnData : History::kFresh;
 }
 
+absl::Duration PrimariesHeardWithin(const ClusterView& view) {
+  absl::Duration longest;
+  for (const slots::ShardInfo& shard : view.map->data().shards) {
+    if (shard.slots.empty()) continue;
+    const NodeState& primary = view.StateOf(shard.primary);
+    // A restarted primary may have lost its data, until it has resumed its shard.
+    if (primary.health != NodeHealth::kOnline || primary.boot != shard.primary_boot)
+      return absl::InfiniteDuration();
+    longest = std::max(longest, primary.heard_ago);
+  }
+  return longest;
+}
+
 }  // namespace
 
 Standing StandingOf(const ClusterView& view) {
@@ -23,7 +37,9 @@ Standing StandingOf(const ClusterView& view) {
           .log = view.map->version().log,
           .decides = view.ledger.has_majority && !view.remembered && !view.ledger.missing &&
                      !view.ledger.sealed,
-          .arbiter = view.own_info.arbiter};
+          .arbiter = view.own_info.arbiter,
+          .primaries_heard_within = PrimariesHeardWithin(view),
+          .removed_while_down = view.removed_while_down};
 }
 
 }  // namespace slotmesh::admin

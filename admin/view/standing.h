@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 
+#include "absl/time/time.h"
 #include "admin/view/cluster_view.h"
 #include "slots/ids.h"
 
@@ -24,6 +25,10 @@ struct Standing {
   slots::LogId log;
   bool decides = false;  // The node reaches a majority of the voters, and its log is not sealed.
   bool arbiter = false;
+  // The node has heard from each primary within this time. Infinite if one of them does not serve.
+  // Zero from an older release.
+  absl::Duration primaries_heard_within = absl::ZeroDuration();
+  bool removed_while_down = false;  // See ClusterView. It is not sent.
 };
 
 Standing StandingOf(const ClusterView& view);

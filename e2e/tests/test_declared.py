@@ -205,6 +205,25 @@ class DeclaredTest(CliTest):
         self.assertEqual(done.returncode, 0, done.stderr)
         self.await_layout(pods, shards=3)
 
+    def test_a_replica_that_was_removed_while_down_keeps_the_last_copy(self):
+        pods = self.declare(primaries=3, replicas=1)
+        for pod in pods:
+            pod.options["cluster-voters"] = 5
+        (primary, replica), (witness, _), _ = self.form(pods, shards=3)
+        keys, former = primary.call("DBSIZE"), replica.node_id()
+        replica.stop()
+        done = self.cli("remove-node", former, "--yes", "--node", witness.address)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        primary.kill()
+        replica.start()
+        self.await_finding(witness, "shard-down")
+        self.await_finding(replica, "copy-retained")
+        self.assertEqual(replica.call("DBSIZE"), keys)
+
+        primary.start()
+        self.await_layout(pods, shards=3)
+        self.expect_keys(pods)
+
     def test_scales_up_and_down_and_takes_old_volumes_back(self):
         pods = self.declare(primaries=2, replicas=1, extra=2)
         self.form(pods[:4], shards=2)

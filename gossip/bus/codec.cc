@@ -50,6 +50,7 @@ void Write(const gossip::Beat& beat, wire::GossipBeat* out) {
   if (beat.held_keys.has_value()) out->set_held_keys(*beat.held_keys);
   out->set_stored_history(beat.stored.history);
   out->set_stored_offset(beat.stored.offset);
+  out->set_kept_offset(beat.kept_offset);
 }
 
 bool Read(const wire::GossipBeat& in, gossip::Beat* beat) {
@@ -67,6 +68,7 @@ bool Read(const wire::GossipBeat& in, gossip::Beat* beat) {
   beat->protocol = std::max<uint32_t>(1, in.protocol());
   if (in.has_held_keys()) beat->held_keys = in.held_keys();
   beat->stored = {in.stored_history(), in.stored_offset()};
+  beat->kept_offset = in.kept_offset();
   return ReadId(in.node(), &beat->node) && ReadId(in.map().log(), &beat->map.log);
 }
 

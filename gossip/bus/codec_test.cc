@@ -30,7 +30,8 @@ Message Full(Kind kind) {
                            .protocol = 3,
                            .held_keys = 0,
                            .report = "report",
-                           .stored = {.history = 7, .offset = 300}},
+                           .stored = {.history = 7, .offset = 300},
+                           .kept_offset = 400},
                   .probe = 300,
                   .target = Node('t'),
                   .wanted_buckets = 0xffff0000};
@@ -59,6 +60,7 @@ void ExpectSame(const Message& a, const Message& b) {
   EXPECT_EQ(a.beat.protocol, b.beat.protocol);
   EXPECT_EQ(a.beat.held_keys, b.beat.held_keys);
   EXPECT_EQ(a.beat.stored, b.beat.stored);
+  EXPECT_EQ(a.beat.kept_offset, b.beat.kept_offset);
   EXPECT_EQ(a.beat.report, b.beat.report);
   EXPECT_EQ(a.probe, b.probe);
   EXPECT_EQ(a.target, b.target);

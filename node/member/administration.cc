@@ -23,7 +23,11 @@ Administration::Administration(const MemberEnvironment& env, bus::Authenticator&
                [this] { observer_->ReportLeftovers(own_proposals_->FindLeftoverSlots()); },
            .report_scale_down = [this](uint32_t limit) { observer_->ReportScaleDown(limit); },
            .synced_writes = [this]() -> SyncedWrites& { return *synced_writes_; },
-           .copy_keeper = [this]() -> CopyKeeper& { return *copy_keeper_; },
+           .discard_former_copy =
+               [this] {
+                 copy_keeper_->AcceptLoss();
+                 own_proposals_->held_slots().AcceptLoss();
+               },
            .close_bus = std::bind_front(&Administration::CloseBus, this, /*only_if_open=*/false),
            .seed = seed})),
       urgent_(env, auth, [this] { return observer_->BuildView(); }),

@@ -355,7 +355,7 @@ absl::Status Admin::DiscardFormerCopy(const slots::NodeId& node) {
   ASSIGN_OR_RETURN(const auto other, FindOther(node));
   if (other.has_value()) return admin::AskToDiscardFormerCopy(deps_.auth, *other);
   return env_.executor.Call<absl::Status>([this] {
-    deps_.copy_keeper().AcceptLoss();
+    deps_.discard_former_copy();
     return absl::OkStatus();
   });
 }

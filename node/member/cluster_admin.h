@@ -11,7 +11,6 @@
 #include "node/cluster/commands/cluster_family.h"
 #include "node/cluster/serving/cluster_state.h"
 #include "node/cluster/serving/synced_writes.h"
-#include "node/member/copy_keeper.h"
 #include "node/member/events/member_events.h"
 #include "node/member/member_environment.h"
 
@@ -31,7 +30,7 @@ class ClusterAdmin : public admin::ClusterControl {
     // Makes this node's reports carry HealthReport::ordinal_limit. Engine thread.
     std::function<void(uint32_t)> report_scale_down;
     std::function<SyncedWrites&()> synced_writes;  // Engine thread.
-    std::function<CopyKeeper&()> copy_keeper;      // Engine thread.
+    std::function<void()> discard_former_copy;     // Engine thread.
     // Begins ClusterControl::CloseBus. Engine thread.
     std::function<void(ControlLink::Done)> close_bus;
     uint64_t seed = 0;

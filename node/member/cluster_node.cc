@@ -362,6 +362,7 @@ void ClusterNode::Tick() {
   const uint64_t offset = role_->OfferedOffset();
   local.replication_offset = offset;
   local.held_keys = role_->KeysWithoutOffset();
+  local.kept_offset = role_->KeptOffset();
   local.stored = StoredPositionOf(env_.files.loaded_aof());
   if (const slots::ShardInfo* shard = state_->self_shard()) local.primary = shard->primary;
   local.has_keys = env_.engine.keyspace.size() > 0 || env_.engine.loading.active;
@@ -380,6 +381,7 @@ void ClusterNode::Tick() {
   const bool kept_keys =
       own_proposals_->held_slots().has_kept_keys() && env_.engine.keyspace.size() > 0;
   observer_->set_retains_copy(copy_keeper_->Step() == FormerCopy::State::kUnconfirmed || kept_keys);
+  observer_->set_removed_while_down(kept_keys);
   observer_->set_disk(driver_->disk_condition());
   backups_->Tick();
   events_->Step(role_->loaded());

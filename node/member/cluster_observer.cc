@@ -136,7 +136,8 @@ admin::NodeState ClusterObserver::OwnState() const {
           .measured = true,
           .replication_offset = role_.OfferedOffset(),
           .clock_offset = absl::ZeroDuration(),
-          .shard_keys = role_.KeysWithoutOffset()};
+          .shard_keys = role_.KeysWithoutOffset(),
+          .kept_offset = role_.KeptOffset()};
 }
 
 admin::NodeState ClusterObserver::PeerState(const slots::NodeId& id, bool remembered) const {
@@ -149,6 +150,7 @@ admin::NodeState ClusterObserver::PeerState(const slots::NodeId& id, bool rememb
   }
   state.replication_offset = peer->replication_offset;
   state.shard_keys = peer->held_keys;
+  state.kept_offset = peer->kept_offset;
   state.older_protocol = peer->protocol != 0 && peer->protocol < bus::kProtocolVersion;
   reports_.Fill(Wall(), Uptime(), &state);
   return state;
@@ -237,6 +239,7 @@ admin::ClusterView ClusterObserver::BuildView() const {
     view.databases = picture.decided->databases;
     view.namespaces = picture.decided->namespaces;
   }
+  view.removed_while_down = removed_while_down_;
   AddMoves(&view);
   AdoptLeadersReport(&view);
   return view;

@@ -46,6 +46,7 @@ class ClusterObserver {
   void set_outages(const OutageFinder* outages) { outages_ = outages; }
   void set_file_conflicts(const FileConflicts& conflicts) { file_conflicts_ = conflicts; }
   void set_retains_copy(bool retains) { retains_copy_ = retains; }
+  void set_removed_while_down(bool removed) { removed_while_down_ = removed; }
   void set_disk(const DiskCondition& disk) { disk_ = disk; }
   void set_backup(std::optional<uint32_t> age_seconds, bool failing) {
     backup_age_seconds_ = age_seconds;
@@ -76,6 +77,7 @@ class ClusterObserver {
   std::optional<uint32_t> backup_age_seconds_;
   bool backup_fails_ = false;
   bool retains_copy_ = false;
+  bool removed_while_down_ = false;
   DiskCondition disk_;
   slots::SlotSet stranded_slots_;
   const OutageFinder* outages_ = nullptr;

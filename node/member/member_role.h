@@ -55,6 +55,8 @@ class MemberRole final : public ShardRole {
   // The keys of its shard's slots on a replica that offers no offset. Absent on every other node,
   // and while data is loaded or received.
   std::optional<uint64_t> KeysWithoutOffset() const;
+  // The offset up to which the data is current, even if the node does not offer it for a failover.
+  uint64_t KeptOffset() const { return deps_.replication.kept_offset(); }
 
   Verdict Admit(const SlotRequest& request, const Client& client) override {
     return state_.Admit(request, client);

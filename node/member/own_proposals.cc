@@ -72,8 +72,7 @@ void OwnProposals::SettleKeys(bool has_loaded) {
   const HeldSlots::Output out = held_slots_.Step({.map = *picture.map,
                                                   .decided = *picture.decided,
                                                   .self = {state_.self_id(), state_.link().boot()},
-                                                  .now_ms = engine_.now_ms,
-                                                  .declared = engine_.config.cluster_primaries > 0},
+                                                  .now_ms = engine_.now_ms},
                                                  [this] { return InspectKeys(); });
   if (!out.note.empty()) log_.Warning(out.note);
   if (out.claim.has_value()) state_.link().Propose(*out.claim, [](const absl::Status&) {});

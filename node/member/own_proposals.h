@@ -47,6 +47,7 @@ class OwnProposals {
   // Like FindLeftoverSlots(), but without the walk, so it may miss a new leftover for one tick.
   slots::SlotSet LeftoverSlots() const;
   const HeldSlots& held_slots() const { return held_slots_; }
+  HeldSlots& held_slots() { return held_slots_; }
 
  private:
   void FollowSlots();

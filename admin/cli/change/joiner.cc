@@ -26,7 +26,8 @@ absl::StatusOr<wire::Address> EmptyAndLocate(const Invocation& cli, const Cluste
 }  // namespace
 
 absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& cluster,
-                                   const std::string& address, const wire::Node* replica_of) {
+                                   const std::string& address, const wire::Node* replica_of,
+                                   const std::string& replaces) {
   Joiner joiner;
   SetConsent(cli.accepted, &joiner.request);
   if (replica_of != nullptr) {
@@ -40,7 +41,10 @@ absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& c
   }
   ASSIGN_OR_RETURN(*joiner.request.mutable_node(),
                    EmptyAndLocate(cli, cluster, address, &joiner.rehearsed));
-  if (cli.dry_run) RETURN_IF_ERROR(joiner.rehearsed.Rehearse(cluster.entry(), joiner.request));
+  if (!cli.dry_run) return joiner;
+  // The caller refuses a member that is to replace itself.
+  if (replaces != joiner.request.node().id()) joiner.request.set_replaces(replaces);
+  RETURN_IF_ERROR(joiner.rehearsed.Rehearse(cluster.entry(), joiner.request));
   return joiner;
 }
 

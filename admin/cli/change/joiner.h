@@ -17,9 +17,11 @@ struct Joiner {
 };
 
 // Checks the node at `address`, and empties it if Loss::kNodeKeys is accepted. With --dry-run, it
-// rehearses that and the join instead. `replica_of` is null for a new primary.
+// rehearses that and the join instead. `replica_of` is null for a new primary. `replaces` is the id
+// of a member whose replacement is rehearsed too.
 absl::StatusOr<Joiner> ReadyJoiner(const Invocation& cli, const ClusterClient& cluster,
-                                   const std::string& address, const wire::Node* replica_of);
+                                   const std::string& address, const wire::Node* replica_of,
+                                   const std::string& replaces = "");
 
 // The same for several nodes, which it adds to *request. *rehearsed gets the steps of a dry run.
 absl::Status ReadyJoiners(const Invocation& cli, const ClusterClient& cluster,

@@ -1,6 +1,7 @@
 // slotmesh drain, remove-node, replace-node, failover, rolling-restart.
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <memory>
 #include <string>
@@ -129,18 +130,22 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
         ConsentTo(Loss::kDeadShard))));
   }
   const wire::Node* const primary = PrimaryOf(before, old.shard());
-  auto joiner = ReadyJoiner(cli, *cluster, args.new_address, primary);
+  auto joiner = ReadyJoiner(cli, *cluster, args.new_address, primary, old.id());
   if (!joiner.ok()) return cli.Fail(joiner.status());
   if (joiner->request.node().id() == old.id()) {
     return cli.Fail(absl::FailedPreconditionError(absl::StrCat(
         "the node at ", args.new_address, " is that member, and cannot replace itself")));
   }
-  if (cli.dry_run) {  // The new node cannot rehearse its own steps before it has joined.
+  if (cli.dry_run) {
     std::vector<std::string>& steps = joiner->rehearsed.steps;
-    if (IsPrimary(old))
-      steps.push_back(
-          absl::StrCat("promote ", args.new_address, " in place of ", AddressText(old)));
-    steps.push_back(absl::StrCat("remove ", AddressText(old), " from the cluster"));
+    const std::string removal = absl::StrCat("remove ", AddressText(old), " from the cluster");
+    // A member of an older release rehearses only the join.
+    if (std::ranges::count(steps, removal) == 0) {
+      if (IsPrimary(old))
+        steps.push_back(
+            absl::StrCat("promote ", args.new_address, " in place of ", AddressText(old)));
+      steps.push_back(removal);
+    }
     return joiner->rehearsed.Show(cli);
   }
   const auto work = [&](const AdminClient::OnProgress& on_progress) -> absl::Status {
@@ -227,7 +232,7 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
       return absl::OkStatus();
     });
   }
-  if (is_primary) next = BestReplica(status, next->shard());
+  if (is_primary) next = BestReplica(status, next->shard(), args.force ? AnyMember : FollowsStream);
   if (next == nullptr || !IsReplica(*next)) {
     return cli.Fail(
         absl::FailedPreconditionError(absl::StrCat(name, " has no replica that could take over")));

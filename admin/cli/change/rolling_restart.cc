@@ -31,8 +31,8 @@ std::string ProblemOf(const wire::ClusterStatus& status) {
       return absl::StrCat(NodeName(status, node.id()), " is ", node.health());
     }
     const wire::Node* const primary = PrimaryOf(status, node.shard());
-    const bool lacks_data = IsReplica(node) && node.replication_offset() == 0 &&
-                            primary != nullptr && primary->replication_offset() > 0;
+    const bool lacks_data = IsReplica(node) && !FollowsStream(node) && primary != nullptr &&
+                            primary->replication_offset() > 0;
     if (lacks_data) return absl::StrCat(NodeName(status, node.id()), " has no copy yet");
   }
   return "";

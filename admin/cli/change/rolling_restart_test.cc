@@ -187,6 +187,9 @@ TEST_F(RollingRestartTest, MembersAreChosenByName) {
   EXPECT_EQ(FindMember(status_, "c").status().code(), absl::StatusCode::kNotFound);
   Find("b2").set_replication_offset(0);
   EXPECT_EQ(BestReplica(status_, "b"), nullptr);
+  Find("b2").set_shard_keys(5);  // An outdated copy serves only for a forced failover.
+  EXPECT_EQ(BestReplica(status_, "b"), nullptr);
+  EXPECT_EQ(BestReplica(status_, "b", AnyMember), &Find("b2"));
 }
 
 TEST_F(RollingRestartTest, APrimaryThatWouldLoseItsKeysRestartsOnlyIfTheLossIsAccepted) {

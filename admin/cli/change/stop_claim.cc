@@ -39,8 +39,8 @@ class OwnReports {
     const wire::Node& own = *FindById(status, node.id());
     // A primary can hand over only to a connected replica that has all synced writes.
     const bool copies = IsPrimary(leaver)
-                            ? LinkOf(own) == LinkState::kUp && !own.lacks_synced_writes()
-                            : own.replication_offset() > 0;
+                            ? LinkOf(own) == LinkState::kUp && CopyOf(own) == CopyState::kCurrent
+                            : CopyOf(own) >= CopyOf(leaver);
     const bool has_data = IsPrimary(own) ? !LacksData(status, own) : copies;
     if (has_data && !status.remembered()) return "";
     return StrCat(AddressText(node), " does not have the current data yet");
@@ -93,7 +93,7 @@ struct Votes {
 
 std::string WhyLastCopy(const wire::ClusterStatus& status, const wire::Node& member,
                         const StoppingMembers& stopping, const OwnReports& reports) {
-  const bool has_copy = IsPrimary(member) || member.replication_offset() > 0;
+  const bool has_copy = IsPrimary(member) || CopyOf(member) != CopyState::kNone;
   const std::vector<const wire::Node*> staying = StayingInShard(status, member, stopping);
   // No wait gives the shard another member.
   if (!has_copy || !ShardHasData(status, member) || staying.size() < stopping.copies_needed)

@@ -85,6 +85,15 @@ TEST_F(StopClaimTest, AMemberWithoutTheDataIsNoStandIn) {
   EXPECT_THAT(Claim("b2"), HasSubstr("b1 does not have the current data"));
 }
 
+TEST_F(StopClaimTest, AnOutdatedCopyWaitsWhileItIsTheLastOne) {
+  away_ = {"c1"};
+  Member("c2").set_replication_offset(0);
+  Member("c2").set_keys(5);
+  EXPECT_THAT(Claim("c2"), HasSubstr("last copy"));
+  Member("c2").set_shard_keys(0);
+  EXPECT_EQ(Claim("c2"), "") << "its keys are those of a former shard";
+}
+
 TEST_F(StopClaimTest, NoWaitWhereNoneCanHelp) {
   away_ = {"c1"};
   Member("c2").set_replication_offset(0);

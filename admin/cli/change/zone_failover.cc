@@ -110,7 +110,9 @@ absl::StatusOr<const wire::Node*> ZoneFailover::SuccessorOf(const wire::Node& pr
                         absl::StrJoin(zones_, ","), " that ", which);
   };
   if (!force_) {
-    const wire::Node* const best = BestReplica(status_, primary.shard(), is_candidate);
+    const wire::Node* const best = BestReplica(
+        status_, primary.shard(),
+        [&](const wire::Node& node) { return FollowsStream(node) && is_candidate(node); });
     if (best == nullptr) {
       return WithAdvice(none("answers and has a copy"),
                         "slotmesh nodes shows the replicas, and slotmesh add-node adds one.");
@@ -119,7 +121,7 @@ absl::StatusOr<const wire::Node*> ZoneFailover::SuccessorOf(const wire::Node& pr
     if (best->lacks_synced_writes()) return none("is in sync");
     return best;
   }
-  // BestReplica() would find none after a long outage, when replicas no longer offer their offsets.
+  // After a long outage, replicas no longer offer their offsets in gossip, so their answers count.
   const auto rank = [&](const wire::Node& member) {
     return std::tuple(StateOf(member)->copied_offset(), StateOf(member)->held_keys());
   };

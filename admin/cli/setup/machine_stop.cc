@@ -47,14 +47,21 @@ class Departure {
     if (cli_.dry_run) return status;
     // Votes follow the primaries, so the majority may need other members now.
     if (status.ok()) status = Claim(wait);
-    for (const wire::Node* const member : Own().members) {
-      if (status.ok()) {
-        ExcuseReplica(cluster_, *member);
-      } else {
-        claims_.announce(*member, wire::AnnounceStopRequest());
-      }
+    if (!status.ok()) {
+      Withdraw();
+      return status;
     }
-    return status;
+    for (const wire::Node* const member : Own().members) ExcuseReplica(cluster_, *member);
+    has_excused_ = true;
+    return absl::OkStatus();
+  }
+
+  // Takes back what Prepare() has announced.
+  void Withdraw() {
+    for (const wire::Node* const member : Own().members) {
+      claims_.announce(*member, wire::AnnounceStopRequest());
+      if (has_excused_) WithdrawExcuse(cluster_, *member);
+    }
   }
 
   // The client port of the ledger's leader, if it runs here.
@@ -101,8 +108,9 @@ class Departure {
   }
 
   const wire::Node* SuccessorOf(const wire::Node& primary) const {
-    return BestReplica(cluster_.status(), primary.shard(),
-                       [this](const wire::Node& node) { return !IsOwn(node); });
+    return BestReplica(cluster_.status(), primary.shard(), [this](const wire::Node& node) {
+      return FollowsStream(node) && !IsOwn(node);
+    });
   }
 
   // Gossip reports a restarted replica's copy later than the replica itself does to ClaimStop().
@@ -167,25 +175,29 @@ class Departure {
   ClusterClient& cluster_;
   StopClaimEnvironment claims_;
   size_t copies_needed_ = 1;
+  bool has_excused_ = false;
 };
 
 // Returns the ports of the nodes that must stop last. Not all nodes of a machine need to be members
-// of one cluster, so it asks until each node is accounted for.
+// of one cluster, so it calls itself for those that are left.
 absl::StatusOr<LocalNodes::Ports> Depart(const Invocation& cli, ConnectOptions connect,
                                          const setup::Installation& installation,
                                          absl::Duration wait, DryRun* rehearsed) {
-  LocalNodes::Ports last;
-  for (std::vector<std::string> left = SplitNodes(connect.node); !left.empty();) {
-    connect.node = absl::StrJoin(left, ",");
-    ASSIGN_OR_RETURN(ClusterClient cluster, (Invocation{connect, cli.environment}.OpenCluster()));
-    Departure departure(cli, installation, cluster);
-    if (departure.IsNeeded()) RETURN_IF_ERROR(departure.Prepare(wait, rehearsed));
-    std::ranges::copy(departure.LeaderPorts(), std::back_inserter(last));
-    const auto is_member = [&](const std::string& node) {
-      return departure.HasPort(ParseHostPort(node).value_or(HostPort()).port);
-    };
-    // Nodes that announce other ports than their own cannot be told apart.
-    if (std::erase_if(left, is_member) == 0) break;
+  ASSIGN_OR_RETURN(ClusterClient cluster, (Invocation{connect, cli.environment}.OpenCluster()));
+  Departure departure(cli, installation, cluster);
+  if (departure.IsNeeded()) RETURN_IF_ERROR(departure.Prepare(wait, rehearsed));
+  std::vector<std::string> left = SplitNodes(connect.node);
+  const auto is_member = [&](const std::string& node) {
+    return departure.HasPort(ParseHostPort(node).value_or(HostPort()).port);
+  };
+  // Nodes that announce other ports than their own cannot be told apart.
+  if (std::erase_if(left, is_member) == 0 || left.empty()) return departure.LeaderPorts();
+  connect.node = absl::StrJoin(left, ",");
+  absl::StatusOr<LocalNodes::Ports> last = Depart(cli, connect, installation, wait, rehearsed);
+  if (last.ok()) {
+    std::ranges::copy(departure.LeaderPorts(), std::back_inserter(*last));
+  } else {
+    departure.Withdraw();
   }
   return last;
 }

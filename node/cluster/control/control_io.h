@@ -106,7 +106,8 @@ struct LocalState {
   // Keys of the shard's slots on a replica whose `replication_offset` is 0. Absent on every other
   // node, and while the replica loads data.
   std::optional<uint64_t> held_keys = std::nullopt;
-  size_t fixed_voters = 0;  // The directive cluster-voters.
+  uint64_t kept_offset = 0;  // For gossip::Beat.
+  size_t fixed_voters = 0;   // The directive cluster-voters.
   // The engine has looked for the data files that its configuration keeps, and has found none.
   bool files_missing = false;
   // A member to which the single port cannot relay waiting requests. Zero if there is none.

@@ -49,7 +49,8 @@ gossip::LocalChange OwnBeatOf(const ControlFacts& facts) {
           .held_keys = FailoverMachine::OwnHeldKeys(facts),
           .report = facts.local.report,
           .leads = facts.leadership.leader == facts.self,
-          .stored = facts.local.stored};
+          .stored = facts.local.stored,
+          .kept_offset = facts.local.kept_offset};
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/cluster/link/copy_state.h"
 #include "node/cluster/link/promotion.h"
 #include "slots/base/strings.h"
 #include "slots/ledger/required_modules.h"
@@ -147,7 +148,7 @@ std::optional<ledger::NodeBoot> FailoverMachine::BestReplica(const ControlFacts&
         offset = OffsetOf(facts, *member).value_or(0);
       }
     }
-    if (offset <= highest) continue;
+    if (CopyStateOf({.offset = offset}) != CopyState::kCurrent || offset <= highest) continue;
     highest = offset;
     best = ledger::NodeBoot{id, boot};
   }

@@ -104,6 +104,7 @@ void PicturePublisher::AddPeers(const Sources& sources, ClusterPicture* picture)
     // An old count could make a replica with a copy seem empty.
     if (peer.on_demand && facts.now - heard > 2 * node_timeout_) continue;
     peer.held_keys = sources.failover.HeldKeysOf(facts, member);
+    if (peer.held_keys.has_value()) peer.kept_offset = member.heard->beat.kept_offset;
   }
 }
 

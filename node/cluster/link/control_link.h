@@ -45,6 +45,7 @@ struct PeerHealth {
   std::string report = {};  // From its latest gossip::Beat.
   // In a large cluster, this node opens a stream to the member only to send something.
   bool on_demand = false;
+  uint64_t kept_offset = 0;  // Only with `held_keys`. See gossip::Beat.
 };
 
 // One immutable picture of the cluster, published whole whenever something in it changes.

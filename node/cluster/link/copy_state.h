@@ -1,5 +1,5 @@
-// What counts as a copy of a shard (SAFETY 61). The diagnosis, the guards, the planner and the
-// rules for restarted and lost primaries all ask here. Pure.
+// What counts as a copy of a shard (SAFETY 61). The diagnosis, the guards, the planner, planned
+// stops, the failover and the rules for restarted and lost primaries all ask here. Pure.
 #ifndef SLOTMESH_NODE_CLUSTER_LINK_COPY_STATE_H_
 #define SLOTMESH_NODE_CLUSTER_LINK_COPY_STATE_H_
 

@@ -1,5 +1,7 @@
 #include "node/cluster/policy/held_slots.h"
 
+#include <utility>
+
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -9,6 +11,12 @@ HeldSlots::Output HeldSlots::Step(const Input& input, absl::FunctionRef<Held()> 
   if (own == nullptr) return {};
   const slots::LogId log = input.map.version().log;
   has_kept_keys_ &= own->slots.empty() && input.map.data().nodes.size() == 1;
+  if (std::exchange(may_drop_, false) && std::exchange(has_kept_keys_, false)) {
+    return {
+        .drop_copy = true,
+        .note = StrCat("This node is no member of its cluster any more: it removes its copy of ",
+                       Counted(find_held().keys, "key"), ", which is out of date")};
+  }
   if (input.map.data().nodes.size() > 1) {
     member_of_ = log;
     was_replica_ = own->primary != input.self.node;
@@ -19,7 +27,7 @@ HeldSlots::Output HeldSlots::Step(const Input& input, absl::FunctionRef<Held()> 
   if (HasLeft(input.map, input.decided)) {
     member_of_ = {};
     settled_ = true;
-    return Leave(input, *own, find_held());
+    return Leave(*own, find_held());
   }
   if (settled_ || input.decided.seal.has_value() || input.now_ms < next_ms_) return {};
   next_ms_ = input.now_ms + kRetryMillis;
@@ -31,23 +39,14 @@ bool HeldSlots::HasLeft(const slots::SlotMap& map, const ledger::View& decided) 
          !decided.HasJoined(member_of_);
 }
 
-HeldSlots::Output HeldSlots::Leave(const Input& input, const slots::ShardInfo& own,
-                                   const Held& held) {
-  Output out;
-  if (was_replica_ || held.keys == 0 || !own.slots.empty()) return out;
-  out.drop_copy = input.declared;
-  has_kept_keys_ = !out.drop_copy;
-  if (out.drop_copy) {
-    out.note = StrCat("This node is no member of its cluster any more: it removes its copy of ",
-                      Counted(held.keys, "key"), ", which is out of date");
-  } else {
-    out.note =
-        StrCat("This node is no member of its cluster any more, and still holds ",
-               Counted(held.keys, "key"),
-               ", which it does not serve. FLUSHALL removes them; a restart makes it the owner of "
-               "their slots in a cluster of its own");
-  }
-  return out;
+HeldSlots::Output HeldSlots::Leave(const slots::ShardInfo& own, const Held& held) {
+  if (was_replica_ || held.keys == 0 || !own.slots.empty()) return {};
+  has_kept_keys_ = true;
+  return {.note = StrCat(
+              "This node is no member of its cluster any more, and still holds ",
+              Counted(held.keys, "key"),
+              ", which it does not serve. FLUSHALL removes them; a restart makes it the owner of "
+              "their slots in a cluster of its own")};
 }
 
 HeldSlots::Output HeldSlots::Claim(const Input& input, const slots::ShardInfo& own,

@@ -3,7 +3,7 @@
 //
 // A node that starts from the files of another server owns nothing yet: it claims the slots of its
 // keys, as Redis and Valkey do, so that they are served and no later step takes them for leftovers.
-// A node that a declared cluster removed while it was down removes its keys, so that it can rejoin.
+// A node that was removed while it was down keeps its keys unserved, until AcceptLoss().
 // former_copy.h decides for a running replica. In all other cases the keys stay, and the log says
 // how many there are. A step machine of the engine thread, without clock and I/O.
 #ifndef SLOTMESH_NODE_CLUSTER_POLICY_HELD_SLOTS_H_
@@ -36,7 +36,6 @@ class HeldSlots {
     const ledger::View& decided;  // That the map is of.
     ledger::NodeBoot self;
     int64_t now_ms = 0;
-    bool declared = false;  // The cluster has a declared size, and this node is to rejoin it.
   };
   struct Output {
     std::optional<ledger::SlotsAssigned> claim;  // To be proposed now.
@@ -55,18 +54,21 @@ class HeldSlots {
 
   // True if the node was removed while it was down, and has kept keys that it does not serve.
   bool has_kept_keys() const { return has_kept_keys_; }
+  // Lets the next step drop those keys. Does nothing if there are none.
+  void AcceptLoss() { may_drop_ = has_kept_keys_; }
   // Slots that the node has claimed for the keys of its files. ADDSLOTS may name them again.
   const slots::SlotSet& claimed() const { return claimed_; }
 
  private:
   bool HasLeft(const slots::SlotMap& map, const ledger::View& decided) const;
   Output Claim(const Input& input, const slots::ShardInfo& own, const Held& held);
-  Output Leave(const Input& input, const slots::ShardInfo& own, const Held& held);
+  Output Leave(const slots::ShardInfo& own, const Held& held);
 
   bool settled_ = false;      // The keys of the files are accounted for.
   slots::LogId member_of_;    // Of the last cluster of several nodes; zero if there was none.
   bool was_replica_ = false;  // In that cluster.
   bool has_kept_keys_ = false;
+  bool may_drop_ = false;
   slots::SlotSet claimed_;
   int64_t next_ms_ = 0;
 };

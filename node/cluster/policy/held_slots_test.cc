@@ -56,11 +56,7 @@ class HeldSlotsTest : public ::testing::Test {
     now_ms_ += HeldSlots::kRetryMillis;
     const auto map = slots::SlotMap::Build(view_.map);
     EXPECT_TRUE(map.ok()) << map.status();
-    return machine_.Step({.map = **map,
-                          .decided = view_,
-                          .self = Process('a'),
-                          .now_ms = now_ms_,
-                          .declared = declared_},
+    return machine_.Step({.map = **map, .decided = view_, .self = Process('a'), .now_ms = now_ms_},
                          [this] {
                            HeldSlots::Held held;
                            held.slots = *slots::SlotSet::Parse(held_);
@@ -72,7 +68,6 @@ class HeldSlotsTest : public ::testing::Test {
   HeldSlots machine_;
   ledger::View view_;
   std::string held_;
-  bool declared_ = false;
   int64_t now_ms_ = 0;
 };
 
@@ -112,7 +107,6 @@ TEST_F(HeldSlotsTest, WaitsUntilARestartedPrimaryLeadsItsShard) {
 
 TEST_F(HeldSlotsTest, Safety61TheCopyOfARemovedReplicaIsNeitherClaimedNorDropped) {
   held_ = "0-9";
-  declared_ = true;
   Be(LogOfDigit('1'), {{'a', ""}, {'b', "0-16383"}});
   CopyOf('b');
   Step();
@@ -124,15 +118,20 @@ TEST_F(HeldSlotsTest, Safety61TheCopyOfARemovedReplicaIsNeitherClaimedNorDropped
   }
 }
 
-TEST_F(HeldSlotsTest, NodeThatADeclaredClusterRemovedWhileItWasDownDropsItsKeys) {
+TEST_F(HeldSlotsTest, Safety61ANodeThatWasRemovedWhileItWasDownKeepsItsKeysUntilTheLossIsAccepted) {
   held_ = "0-9";
-  declared_ = true;
   Be(LogOfDigit('1'), {{'a', "0-9"}, {'b', "10-16383"}});
   machine_.NoteStartingMap(**slots::SlotMap::Build(view_.map));
   Be(LogOfDigit('2'), {{'a', ""}});
-  const HeldSlots::Output out = Step();
-  EXPECT_TRUE(out.drop_copy);
-  EXPECT_FALSE(out.claim.has_value());
+  machine_.AcceptLoss();  // Too early: the node does not know of its removal yet.
+  for (int step = 0; step < 2; ++step) {
+    const HeldSlots::Output out = Step();
+    EXPECT_FALSE(out.drop_copy);
+    EXPECT_FALSE(out.claim.has_value());
+  }
+  machine_.AcceptLoss();
+  EXPECT_TRUE(Step().drop_copy);
+  EXPECT_FALSE(machine_.has_kept_keys());
 }
 
 TEST_F(HeldSlotsTest, JoiningOrLeadingAnotherClusterIsNoRemoval) {

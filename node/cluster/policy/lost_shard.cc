@@ -1,9 +1,11 @@
 #include "node/cluster/policy/lost_shard.h"
 
 #include <limits>
+#include <optional>
 #include <string>
 #include <utility>
 
+#include "node/cluster/link/copy_state.h"
 #include "node/cluster/link/peers.h"
 #include "node/cluster/link/promotion.h"
 #include "node/cluster/policy/count_keys.h"
@@ -29,8 +31,11 @@ absl::Status CheckLost(const ClusterPicture& picture, const slots::NodeId& self,
   for (const slots::NodeId& id : shard.replicas) {
     if (IsDead(picture, id)) continue;
     const PeerHealth* peer = FindPeer(picture, id);
-    const bool empty = id == self ? own_keys == 0 : peer != nullptr && peer->held_keys == 0U;
-    if (empty) continue;
+    // A replica counts its keys only while it has no offset, so no count means that it may have
+    // data.
+    std::optional<uint64_t> keys = peer == nullptr ? std::nullopt : peer->held_keys;
+    if (id == self) keys = own_keys;
+    if (keys.has_value() && CopyStateOf({.shard_keys = *keys}) == CopyState::kNone) continue;
     const std::string replica = NameOf(*picture.map, id);
     return absl::FailedPreconditionError(
         StrCat("the replica ", replica, " is alive and can take over from ", name,
