@@ -17,6 +17,7 @@
 #include "admin/session/session.h"
 #include "admin/setup/document.h"
 #include "admin/setup/ports.h"
+#include "admin/view/poll.h"
 #include "slots/base/host_port.h"
 #include "slots/base/plain_text.h"
 #include "slots/base/status_macros.h"
@@ -178,8 +179,7 @@ absl::Status WithLog(const absl::Status& status, const DevNode& node) {
 
 absl::Status WaitForAnswer(const DevNode& node, const std::vector<std::string>& question,
                            const std::string& answer, const CliEnvironment& environment) {
-  const absl::Time end = environment.now() + kDevStartTimeout;
-  for (;;) {
+  for (Poll poll(environment, kDevStartTimeout, kLookEvery); poll.Next();) {
     const auto text = AskText(node, question);
     if (text.ok() && absl::StrContains(*text, answer)) return absl::OkStatus();
     if (absl::IsUnauthenticated(text.status())) return text.status();
@@ -187,14 +187,11 @@ absl::Status WaitForAnswer(const DevNode& node, const std::vector<std::string>& 
       return WithLog(
           absl::UnavailableError(absl::StrCat("the node on port ", node.port, " has ended")), node);
     }
-    if (environment.now() >= end) {
-      return WithLog(absl::DeadlineExceededError(
-                         absl::StrCat("the node on port ", node.port, " is not ready after ",
-                                      absl::FormatDuration(kDevStartTimeout))),
-                     node);
-    }
-    environment.sleep(kLookEvery);
   }
+  return WithLog(absl::DeadlineExceededError(absl::StrCat("the node on port ", node.port,
+                                                          " is not ready after ",
+                                                          absl::FormatDuration(kDevStartTimeout))),
+                 node);
 }
 
 absl::StatusOr<Session> Connect(const DevNode& node, const CliEnvironment& environment) {
@@ -208,13 +205,12 @@ absl::Status GoOnEmpty(const std::vector<DevNode>& nodes, const CliEnvironment& 
     auto session = Connect(node, environment);
     if (!session.ok()) return session.status();
     // The node refuses until it has heard that its replicas have no keys either.
-    for (const absl::Time end = environment.now() + kDevStartTimeout;;
-         environment.sleep(kLookEvery)) {
-      const absl::Status accepted =
-          session->client->Call<wire::AcceptEmptyReply>(wire::AcceptEmptyRequest()).status();
-      if (accepted.ok()) break;
-      if (!absl::IsFailedPrecondition(accepted) || environment.now() >= end) return accepted;
+    absl::Status accepted;
+    for (Poll poll(environment, kDevStartTimeout, kLookEvery); poll.Next();) {
+      accepted = session->client->Call<wire::AcceptEmptyReply>(wire::AcceptEmptyRequest()).status();
+      if (!absl::IsFailedPrecondition(accepted)) break;
     }
+    RETURN_IF_ERROR(accepted);
   }
   return absl::OkStatus();
 }
@@ -225,13 +221,11 @@ absl::Status FormIfNeeded(const std::vector<DevNode>& nodes, int replicas, bool 
                           const CliEnvironment& environment) {
   auto session = Connect(nodes[0], environment);
   if (!session.ok()) return session.status();
-  const absl::Time end = environment.now() + (began_before ? kRecallMax : absl::ZeroDuration());
-  for (;;) {
+  const absl::Duration timeout = began_before ? kRecallMax : absl::ZeroDuration();
+  for (Poll poll(environment, timeout, kLookEvery); poll.Next();) {
     const auto status = session->client->Status();
     if (!status.ok()) return status.status();
     if (status->assigned_slots() != 0) return absl::OkStatus();
-    if (environment.now() >= end) break;
-    environment.sleep(kLookEvery);
   }
   wire::FormRequest request;
   request.set_replicas(static_cast<uint32_t>(replicas));
@@ -319,15 +313,13 @@ void PrintNextSteps(const std::vector<DevNode>& nodes, const std::string& shape,
 }
 
 absl::Status StopNode(const DevNode& node, pid_t pid, const CliEnvironment& environment) {
-  const absl::Time end = environment.now() + kDevStopTimeout;
-  while (IsRunning(pid)) {
-    if (environment.now() >= end) {
-      environment.err(absl::StrCat("node ", node.port, " does not stop by itself: killing it\n"));
-      Kill(pid);
-      environment.sleep(10 * kLookEvery);
-      break;
-    }
-    environment.sleep(kLookEvery);
+  for (Poll poll(environment, kDevStopTimeout, kLookEvery); poll.Next();) {
+    if (!IsRunning(pid)) break;
+  }
+  if (IsRunning(pid)) {
+    environment.err(absl::StrCat("node ", node.port, " does not stop by itself: killing it\n"));
+    Kill(pid);
+    environment.sleep(10 * kLookEvery);
   }
   std::error_code ignored;
   fs::remove(node.pid_path(), ignored);

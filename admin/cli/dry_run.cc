@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "admin/cli/render.h"
 #include "admin/rpc/methods.h"
+#include "admin/rpc/wire_enums.h"
 #include "slots/base/plain_text.h"
 #include "slots/base/status_macros.h"
 
@@ -64,10 +65,10 @@ absl::Status DryRun::Rehearse(AdminClient& member, const AdminClient::Message& r
 }
 
 void DryRun::Add(const wire::Progress& progress) {
-  const std::string& phase = progress.phase();
-  if (phase == "plan" || phase == "balance") plan.MergeFrom(progress);
-  if (phase == "would") steps.push_back(progress.text());
-  if (phase == "risk" || phase == "skip") notes.push_back(progress.text());
+  if (IsIn(progress, Phase::kPlan) || IsIn(progress, Phase::kBalance)) plan.MergeFrom(progress);
+  if (IsIn(progress, Phase::kWould)) steps.push_back(progress.text());
+  if (IsIn(progress, Phase::kRisk) || IsIn(progress, Phase::kSkip))
+    notes.push_back(progress.text());
   last = progress;
 }
 

@@ -5,6 +5,7 @@
 #include "admin/cli/progress.h"
 #include "admin/cli/render.h"
 #include "admin/resp/cause.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/session/node_url.h"
@@ -36,7 +37,7 @@ int ExitCodeOf(const absl::Status& status) {
 // A member that dies cannot say how far its plan has come.
 absl::Status WithMovedSoFar(const absl::Status& error, const wire::Progress& last) {
   const bool was_moving =
-      last.phase() == "move" || last.phase() == "database" || !last.plan().empty();
+      IsIn(last, Phase::kMove) || IsIn(last, Phase::kDatabase) || !last.plan().empty();
   if (!was_moving || !IsUnreachable(error)) return error;
   const std::string moved = slots::DescribeOwned(static_cast<int>(last.slots_done()),
                                                  static_cast<int>(last.databases_done()));

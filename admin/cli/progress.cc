@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "admin/cli/table.h"
+#include "admin/rpc/wire_enums.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -50,8 +51,8 @@ std::string ProgressLine::Bar(const wire::Progress& progress, absl::Time now) co
 }
 
 std::string ProgressLine::Update(const wire::Progress& progress, absl::Time now) {
-  if (progress.phase() == "plan") return "";
-  if (progress.phase() == "database" && terminal_) {
+  if (IsIn(progress, Phase::kPlan)) return "";
+  if (IsIn(progress, Phase::kDatabase) && terminal_) {
     // The keys and bytes are totals of all moves so far. Each database keeps its own line.
     const bool is_next = std::exchange(last_text_, progress.text()) != progress.text();
     const std::string end_of_previous = is_next ? Close() : "";
@@ -61,7 +62,7 @@ std::string ProgressLine::Update(const wire::Progress& progress, absl::Time now)
                      " keys  ", HumanBytes(progress.bytes()));
     return end_of_previous + RewriteLine(line, width_);
   }
-  if (progress.phase() != "move") {
+  if (!IsIn(progress, Phase::kMove)) {
     if (progress.text().empty() || progress.text() == last_text_) return "";
     last_text_ = progress.text();
     return absl::StrCat(Close(), progress.text(), "\n");

@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/time/time.h"
 #include "admin/cli/render.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "admin/view/json_output.h"
 #include "slots/slot_set.h"
@@ -260,7 +261,7 @@ std::string CheckJson(const wire::CheckReply& reply) {
 std::string DryRunJson(const wire::Progress& plan, const std::vector<std::string>& steps,
                        const std::vector<std::string>& notes) {
   Json json = {{"ok", true}, {"dry_run", true}, {"steps", steps}, {"notes", notes}};
-  if (plan.phase() == "plan")
+  if (IsIn(plan, Phase::kPlan))
     json.update(Json{{"slots", plan.slots_total()}, {"moves", PlanList(plan)}});
   return Dump(WithBalances(plan, json));
 }

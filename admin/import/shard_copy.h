@@ -4,12 +4,13 @@
 // whole. Copying a key twice is harmless. So wherever a change may have gone unreported, the copy
 // scans the affected slots again, and removes the keys that the source no longer has.
 //
-//   phase          event                                        next phase
-//   kFullCopy      every key was copied once                    kFollowing
-//   kFullCopy, kFollowing   a connection breaks                 kReconnecting
-//   kReconnecting  the server answers                           kFollowing, with a scan of all
-//   slots kReconnecting  the server has lost its slots                ended kFollowing     the
-//   server has become a replica              ended any            CopyContext::stopping ended
+//   phase                   event                             next phase
+//   kFullCopy               every key was copied once         kFollowing
+//   kFullCopy, kFollowing   a connection breaks               kReconnecting
+//   kReconnecting           the server answers                kFollowing, with a rescan
+//   kReconnecting           the server has lost its slots     ended
+//   kFollowing              the server has become a replica   ended
+//   any                     CopyContext::stopping             ended
 //
 // The cut-over finishes an import, and the tool's output calls it "ending". Each copy then writes
 // the changes that the source has made so far, and only counts later ones.

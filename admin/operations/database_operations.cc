@@ -33,14 +33,14 @@ absl::Status Operations::MoveDatabase(const DatabaseName& name, const std::strin
     const Move move = MoveOf({.slot = database->slot, .name = name}, source.id, *target);
     RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPlan({move}));
     if (environment_.rehearses) {
-      environment_.Report("would", StrCat("move ", slots::Describe(name), " to ",
-                                          PrimaryAddress(*view->map, *target)));
+      environment_.Report(Phase::kWould, StrCat("move ", slots::Describe(name), " to ",
+                                                PrimaryAddress(*view->map, *target)));
     }
     if (auto status = runner_.RunDatabaseMove(move, &progress); !status.ok()) return status;
   } else if (auto status = CancelMoveOf(*view, *database); !status.ok()) {
     return status;
   }
-  progress.phase = "done";
+  progress.phase = Phase::kDone;
   progress.text = StrCat(slots::Describe(name), " is on ", PrimaryAddress(*view->map, *target));
   progress.finished = true;
   environment_.report(progress);
@@ -51,7 +51,7 @@ absl::Status Operations::CancelMoveOf(const ClusterView& view, const WholeDataba
   const auto move = std::ranges::find_if(
       view.moves, [&](const MoveState& each) { return each.slots.Contains(database.slot); });
   if (move == view.moves.end()) return absl::OkStatus();
-  environment_.Report("cancel",
+  environment_.Report(Phase::kCancel,
                       StrCat("cancelling its move to ", PrimaryAddress(*view.map, move->to)));
   if (auto status = control_.CancelMove(move->id, kStepTimeout); !status.ok()) return status;
   const absl::StatusOr<ClusterView> now = control_.View();

@@ -53,7 +53,7 @@ absl::Status EvictionGuard::Judge(absl::FunctionRef<Overflows()> forecast) {
   const std::string evicted = DescribeEvictedKeys(overflows);
   if (!environment_.accepted.Has(Loss::kEvictions)) RETURN_IF_ERROR(RefuseEvictions(evicted));
   for (const std::string& harm : {evicted, DescribeRefusedWrites(overflows)}) {
-    if (!harm.empty()) environment_.Report("risk", "warning: " + harm);
+    if (!harm.empty()) environment_.Report(Phase::kRisk, "warning: " + harm);
   }
   return absl::OkStatus();
 }

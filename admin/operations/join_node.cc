@@ -4,6 +4,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "admin/view/poll.h"
 #include "slots/base/host_port.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
@@ -46,24 +47,18 @@ bool HasAddress(const slots::NodeInfo& node, const NodeAddress& address) {
 
 absl::Status JoinNode(ClusterControl& control, const OperationEnvironment& environment,
                       const NodeAddress& node) {
-  const absl::StatusOr<uint16_t> bus_port = BusPortOf(node);
-  if (!bus_port.ok()) return bus_port.status();
-  const absl::Time end = environment.now() + kSettleTimeout;
-  absl::Time reported = environment.now();
-  for (;;) {  // An election or a node that is just starting passes.
-    const absl::Status status = control.Meet(node.host, node.port, *bus_port, kStepTimeout);
-    if (!absl::IsUnavailable(status) && !absl::IsDeadlineExceeded(status)) {
-      return status.ok() ? status : Prefixed(status, StrCat(ToText(node), ": "));
-    }
+  ASSIGN_OR_RETURN(const uint16_t bus_port, BusPortOf(node));
+  absl::Status status;
+  for (Poll poll(environment, kSettleTimeout, kRetryEvery); poll.Next();) {
+    if (poll.ReportIsDue(kReportWaitEvery))
+      environment.Report(Phase::kJoin, absl::StrCat("still trying: ", status.message()));
+    status = control.Meet(node.host, node.port, bus_port, kStepTimeout);
+    // An election, or a node that is just starting.
+    const bool passes = absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status);
+    if (!passes || environment.rehearses) break;
     if (environment.cancelled()) return absl::CancelledError("the caller has gone");
-    if (environment.now() >= end || environment.rehearses)
-      return Prefixed(status, StrCat(ToText(node), ": "));
-    if (environment.now() - reported >= kReportWaitEvery) {
-      reported = environment.now();
-      environment.Report("join", absl::StrCat("still trying: ", status.message()));
-    }
-    environment.sleep(10 * kPollEvery);
   }
+  return status.ok() ? status : Prefixed(status, StrCat(ToText(node), ": "));
 }
 
 void BeginJoin(ClusterControl& control, const NodeAddress& node) {
@@ -75,7 +70,7 @@ absl::StatusOr<slots::NodeInfo> AdmitNode(ClusterControl& control,
                                           const OperationEnvironment& environment,
                                           const NodeAddress& node) {
   ASSIGN_OR_RETURN(const ClusterView before, control.View());
-  environment.Report("join", StrCat("joining ", ToText(node)));
+  environment.Report(Phase::kJoin, StrCat("joining ", ToText(node)));
   RETURN_IF_ERROR(JoinNode(control, environment, node));
   slots::NodeInfo joined;
   const auto is_member = [&](const ClusterView& now) {

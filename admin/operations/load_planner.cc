@@ -75,7 +75,7 @@ absl::StatusOr<std::vector<SlotLoads>> LoadPlanner::Measure(
     if (!percent.has_value()) return reports;
     all_answered = environment_.now();
     question.kind = AskedKind::kMeasuredSlots;
-    environment_.Report("measure", StrCat("measuring the slots: ", *percent / 10 * 10, "%"));
+    environment_.Report(Phase::kMeasure, StrCat("measuring the slots: ", *percent / 10 * 10, "%"));
   }
 }
 
@@ -117,7 +117,7 @@ absl::StatusOr<LoadPlan> LoadPlanner::Plan(const Request& request) {
   const DownShards emptied = EmptiedShards(request.weights);
   const bool idle = std::ranges::max(plan.shards, {}, &ShardBalance::before).before < kIdleNanos;
   if (request.goal.by == LoadMetric::kCpu && idle && emptied.empty()) {
-    environment_.Report("skip", "the cluster is nearly idle, so its CPU time says nothing");
+    environment_.Report(Phase::kSkip, "the cluster is nearly idle, so its CPU time says nothing");
     plan = PlanByLoad(*costs, {.by = LoadMetric::kCpu, .threshold_percent = HUGE_VAL});
   }
   for (const ShardBalance& shard : plan.shards) {
@@ -137,7 +137,7 @@ absl::StatusOr<Plan> LoadPlanner::PlanAndReport(const LoadGoal& goal, const Shar
   const absl::StatusOr<LoadPlan> plan =
       Plan({goal, weights, SkipUnfitShards(view_, environment_, EmptiedShards(weights))});
   if (!plan.ok()) return plan.status();
-  environment_.report({.phase = "balance",
+  environment_.report({.phase = Phase::kBalance,
                        .balances = plan->shards,
                        .obstacles = Obstacles(*plan, goal.by, /*with_keys=*/true)});
   return plan->moves;

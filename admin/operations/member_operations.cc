@@ -136,8 +136,8 @@ void WarnOfLastReplica(const slots::SlotMap& map, const slots::NodeId& leaving,
                        const OperationEnvironment& environment) {
   const slots::ShardInfo* const shard = map.ShardOf(leaving);
   if (shard == nullptr || shard->slots.empty() || shard->replicas != std::vector{leaving}) return;
-  environment.Report(
-      "risk", StrCat("warning: ", PrimaryAddress(map, shard->id), " is left without a replica"));
+  environment.Report(Phase::kRisk, StrCat("warning: ", PrimaryAddress(map, shard->id),
+                                          " is left without a replica"));
 }
 
 // A former primary's spool may have the only record of its last writes. A member that does not
@@ -209,17 +209,17 @@ absl::Status Operations::AddNode(const NodeAddress& node, const std::string& rep
     const ShardInfo* const own = before->map->ShardOf(joined.id);
     const bool has_work = joined.arbiter || (own != nullptr && !own->slots.empty());
     const char* const next = has_work ? "" : "; it owns no slots yet (next: slotmesh rebalance)";
-    environment_.Report("done", StrCat(ToText(node), " is a member", next), true);
+    environment_.Report(Phase::kDone, StrCat(ToText(node), " is a member", next), true);
     return absl::OkStatus();
   }
   if (!environment_.accepted.Has(Loss::kNodeKeys) && before->map->FindNode(joined.id) != nullptr)
     RETURN_IF_ERROR(CheckHasNoOwnKeys(joined.id));
-  environment_.Report("replicas", "making it a replica");
+  environment_.Report(Phase::kReplicas, "making it a replica");
   RETURN_IF_ERROR(GuardedAssign(control_, environment_, joined.id, *shard));
   if (joined.shard != *shard) WarnOfLastReplica(*before->map, joined.id, environment_);
   RETURN_IF_ERROR(AwaitCopy(joined.id, *shard));
   RETURN_IF_ERROR(AwaitInSync(control_, environment_, {joined}));
-  environment_.Report("done", StrCat(ToText(node), " is a replica and has a copy"), true);
+  environment_.Report(Phase::kDone, StrCat(ToText(node), " is a replica and has a copy"), true);
   return absl::OkStatus();
 }
 
@@ -235,7 +235,7 @@ absl::Status Operations::AddNodes(const std::vector<NodeAddress>& nodes,
     RETURN_IF_ERROR(roles.Run({.replicas = replicas, .evens_all_primaries = false}).status());
   }
   ASSIGN_OR_RETURN(const ClusterView view, control_.View());
-  environment_.Report("done", DescribeGrowth(view.map->data()), true);
+  environment_.Report(Phase::kDone, DescribeGrowth(view.map->data()), true);
   return absl::OkStatus();
 }
 
@@ -243,7 +243,7 @@ absl::Status Operations::RebalanceRoles(bool allow_fewer_copies) {
   RoleRunner roles(control_, environment_, "slotmesh rebalance --roles");
   RETURN_IF_ERROR(roles.AwaitRest());
   ASSIGN_OR_RETURN(const size_t steps, roles.Run({.allows_fewer_copies = allow_fewer_copies}));
-  environment_.Report("done",
+  environment_.Report(Phase::kDone,
                       steps == 0 ? "no role needs to change"
                                  : StrCat("changed the roles in ", Counted(steps, "step")),
                       true);
@@ -251,7 +251,7 @@ absl::Status Operations::RebalanceRoles(bool allow_fewer_copies) {
 }
 
 absl::Status Operations::AwaitCopy(const NodeId& node, const ShardId& shard) {
-  environment_.Report("copy", "waiting until it has a copy");
+  environment_.Report(Phase::kCopy, "waiting until it has a copy");
   const absl::Time start = environment_.now();
   absl::Time reported = start;
   absl::Time unhindered = start;
@@ -268,8 +268,9 @@ absl::Status Operations::AwaitCopy(const NodeId& node, const ShardId& shard) {
     if (obstacle.empty()) unhindered = now;
     if (!copied && now - reported >= kReportWaitEvery) {
       reported = now;
-      environment_.Report("copy", StrCat("no copy after ", absl::ToInt64Seconds(now - start), " s",
-                                         obstacle.empty() ? "" : ", because ", obstacle));
+      environment_.Report(Phase::kCopy,
+                          StrCat("no copy after ", absl::ToInt64Seconds(now - start), " s",
+                                 obstacle.empty() ? "" : ", because ", obstacle));
     }
     return copied || now - unhindered >= kSettleTimeout;
   };
@@ -296,8 +297,9 @@ absl::Status AwaitInSync(ClusterControl& control, const OperationEnvironment& en
       AwaitEffect(control, environment, "the copying", all_in_sync, kSettleTimeout);
   if (!absl::IsDeadlineExceeded(status) || lagging.empty()) return status;
   for (const std::string& replica : lagging) {
-    environment.Report("copy", StrCat("warning: ", replica,
-                                      " is not in sync. It cannot take over until it catches up."));
+    environment.Report(
+        Phase::kCopy,
+        StrCat("warning: ", replica, " is not in sync. It cannot take over until it catches up."));
   }
   return absl::OkStatus();
 }
@@ -366,15 +368,15 @@ absl::Status Operations::GiveUpShard(const ClusterView& view, const ShardInfo& s
   if (auto status = control_.GiveUpShard(shard.primary, kSettleTimeout); !status.ok())
     return status;
   if (!shard.slots.empty()) {
-    environment_.Report(
-        "discard", StrCat("discarded the shard of ", AddressOf(*view.map->FindNode(shard.primary)),
-                          ": ", keys, " in ", slots::DescribeOwned(shard.slots)));
+    environment_.Report(Phase::kDiscard, StrCat("discarded the shard of ",
+                                                AddressOf(*view.map->FindNode(shard.primary)), ": ",
+                                                keys, " in ", slots::DescribeOwned(shard.slots)));
   }
   const absl::StatusOr<ClusterView> now = SettledView();
   if (!now.ok()) return now.status();
   for (const NodeId& id : shard.replicas) {
     if (now->map->FindNode(id) != nullptr) continue;
-    environment_.Report("remove",
+    environment_.Report(Phase::kRemove,
                         StrCat("removed its dead replica ", AddressOf(*view.map->FindNode(id))));
   }
   const absl::StatusOr<Plan> plan = PlanAssign(*now->map, SkipUnfitShards(*now, environment_));
@@ -411,7 +413,7 @@ absl::Status Operations::Drain(const std::string& name) {
   if (IsPrimary(shard, node->id) && !shard->slots.empty()) {
     if (auto status = DrainShard(shard->id); !status.ok()) return status;
   }
-  environment_.Report("done", StrCat(AddressOf(*node), " owns no slots"), true);
+  environment_.Report(Phase::kDone, StrCat(AddressOf(*node), " owns no slots"), true);
   return absl::OkStatus();
 }
 
@@ -424,8 +426,9 @@ absl::Status Operations::DealOutReplicas(const NodeInfo& primary) {
     const NodeId replica = shard->replicas.front();
     const ShardInfo* const next = NeediestShard(*view, *view->map->FindNode(replica));
     if (next == nullptr) return absl::OkStatus();
-    environment_.Report("replicas", StrCat("giving ", AddressOf(*view->map->FindNode(replica)),
-                                           ", its replica, to another primary"));
+    environment_.Report(Phase::kReplicas,
+                        StrCat("giving ", AddressOf(*view->map->FindNode(replica)),
+                               ", its replica, to another primary"));
     auto status = GuardedAssign(control_, environment_, replica, next->id);
     if (!status.ok()) return status;
     status = WaitUntil("the change of primary", [&](const ClusterView& now) {
@@ -450,7 +453,7 @@ absl::Status Operations::RemoveNode(const std::string& name, const std::string& 
   if (is_primary) RETURN_IF_ERROR(EmptyShard(*node));
   RETURN_IF_ERROR(AwaitUploads(control_, environment_, *node));
   if (is_primary) RETURN_IF_ERROR(DealOutReplicas(*node));
-  environment_.Report("remove", StrCat("taking ", UniqueName(*view->map, *node), " out"));
+  environment_.Report(Phase::kRemove, StrCat("taking ", UniqueName(*view->map, *node), " out"));
   if (auto refused = GuardedForget(control_, environment_, node->id); !refused.ok()) {
     // The leader of a declared cluster may have removed the member first. A node that removes
     // itself may learn of that before the answer, and then begins a log of its own.
@@ -465,7 +468,7 @@ absl::Status Operations::RemoveNode(const std::string& name, const std::string& 
     return now.map->FindNode(node->id) == nullptr || now.myself == node->id;
   });
   if (!status.ok()) return status;
-  environment_.Report("done", StrCat(UniqueName(*view->map, *node), " is no member any more"),
+  environment_.Report(Phase::kDone, StrCat(UniqueName(*view->map, *node), " is no member any more"),
                       true);
   return absl::OkStatus();
 }
@@ -481,7 +484,7 @@ absl::Status Operations::Failover(bool force) {
     RETURN_IF_ERROR(CheckLinkForFailover(control_, environment_, *view, force));
     RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion(self));
     if (!force) RETURN_IF_ERROR(AwaitSteadyLeader(control_, environment_));
-    environment_.Report("failover", force ? "taking over" : "asking the primary to make way");
+    environment_.Report(Phase::kFailover, force ? "taking over" : "asking the primary to make way");
     const bool may_lose = force && environment_.accepted.Has(Loss::kRecentWrites);
     auto status = control_.Failover(force, may_lose, kStepTimeout);
     if (!status.ok()) return status;
@@ -489,8 +492,9 @@ absl::Status Operations::Failover(bool force) {
     if (!status.ok()) return status;
   }
   const NodeInfo* const node = view->map->FindNode(self);
-  environment_.Report(
-      "done", StrCat(node == nullptr ? "the node" : AddressOf(*node), " is the primary"), true);
+  environment_.Report(Phase::kDone,
+                      StrCat(node == nullptr ? "the node" : AddressOf(*node), " is the primary"),
+                      true);
   return absl::OkStatus();
 }
 

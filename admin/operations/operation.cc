@@ -7,6 +7,7 @@
 #include "admin/planning/role_layout.h"
 #include "admin/view/member_name.h"
 #include "admin/view/ownership_text.h"
+#include "admin/view/poll.h"
 #include "admin/view/voters.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
@@ -28,7 +29,7 @@ absl::Status OperationEnvironment::Permit(Loss loss, const std::string& harm,
                                           const std::string& remedy) const {
   if (!accepted.Has(loss))
     return absl::FailedPreconditionError(StrCat(harm, ". ", remedy, ", add ", ConsentTo(loss)));
-  Report("risk", "warning: " + harm);
+  Report(Phase::kRisk, "warning: " + harm);
   return absl::OkStatus();
 }
 
@@ -36,18 +37,14 @@ absl::Status AwaitView(ClusterControl& control, const OperationEnvironment& envi
                        const std::string& what,
                        const std::function<bool(const ClusterView&)>& holds,
                        absl::Duration timeout) {
-  const absl::Time end = environment.now() + timeout;
-  for (;;) {
+  for (Poll poll(environment, timeout, kPollEvery); poll.Next();) {
     const absl::StatusOr<ClusterView> view = control.View();
     if (view.ok() && holds(*view)) return absl::OkStatus();
     if (environment.cancelled()) return absl::CancelledError("the caller has gone");
-    if (environment.now() >= end) {
-      return absl::DeadlineExceededError(StrCat(what, " took longer than ",
-                                                absl::FormatDuration(timeout),
-                                                "; slotmesh check shows what is wrong"));
-    }
-    environment.sleep(kPollEvery);
   }
+  return absl::DeadlineExceededError(StrCat(what, " took longer than ",
+                                            absl::FormatDuration(timeout),
+                                            "; slotmesh check shows what is wrong"));
 }
 
 absl::Status AwaitEffect(ClusterControl& control, const OperationEnvironment& environment,
@@ -68,8 +65,9 @@ absl::Status AwaitOldLeases(ClusterControl& control, const OperationEnvironment&
   if (is_over(view)) return absl::OkStatus();
   ASSIGN_OR_RETURN(const FailoverState own, control.OwnFailoverState());
   if (own.node_timeout > kReportWaitEvery) {
-    environment.Report("failover", StrCat("waiting up to ", absl::FormatDuration(own.node_timeout),
-                                          " (cluster-node-timeout) for the ledger's new leader"));
+    environment.Report(Phase::kFailover,
+                       StrCat("waiting up to ", absl::FormatDuration(own.node_timeout),
+                              " (cluster-node-timeout) for the ledger's new leader"));
   }
   const absl::Status status =
       AwaitEffect(control, environment, "the wait for the leader", is_over, own.node_timeout);
@@ -153,7 +151,7 @@ DownShards SkipDownShards(const ClusterView& view, const OperationEnvironment& e
   DownShards down = FindDownShards(view);
   for (const slots::ShardInfo& shard : view.map->data().shards) {
     if (!down.contains(shard.id) || shard.primary.is_zero()) continue;
-    environment.Report("skip",
+    environment.Report(Phase::kSkip,
                        StrCat(WhyNotServing(view, shard), ": it is left out, and keeps its ",
                               slots::DescribeOwned(shard.slots)));
   }
@@ -167,13 +165,13 @@ DownShards SkipUnfitShards(const ClusterView& view, const OperationEnvironment& 
     const std::vector<std::string>& lacked = view.StateOf(shard.primary).lacked_modules;
     if (lacked.empty() || emptied.contains(shard.id) || !skipped.insert(shard.id).second) continue;
     environment.Report(
-        "skip",
+        Phase::kSkip,
         StrCat(PrimaryAddress(*view.map, shard.id), " lacks the required module ", lacked.front(),
                ": it is left out, and keeps its ", slots::DescribeOwned(shard.slots)));
   }
   for (const slots::ShardId& shard : ShardsToSeparate(view)) {
     if (!emptied.contains(shard) && skipped.insert(shard).second)
-      environment.Report("skip", WhyUnseparated(view, shard));
+      environment.Report(Phase::kSkip, WhyUnseparated(view, shard));
   }
   return skipped;
 }

@@ -16,6 +16,7 @@
 #include "admin/view/cluster_control.h"
 #include "admin/view/cluster_view.h"
 #include "admin/view/loss.h"
+#include "admin/view/phase.h"
 
 namespace slotmesh::admin {
 
@@ -38,9 +39,7 @@ inline constexpr absl::Duration kDoubtTimeout = absl::Seconds(10);
 inline constexpr double kEvenPercent = 2;
 
 struct ProgressReport {
-  // join, secret, assign, replicas, settle, copy, skip, measure, balance, plan, risk, move,
-  // database, cancel, discard, remove, failover, would or done
-  std::string phase;
+  Phase phase = Phase::kPlan;
   std::string text;
   int slots_done = 0;
   int slots_total = 0;
@@ -48,8 +47,8 @@ struct ProgressReport {
   uint64_t keys = 0;
   uint64_t bytes = 0;
   bool finished = false;
-  Plan plan;  // Phase "plan".
-  // Phase "balance": the shards' loads, and sentences on what keeps them uneven.
+  Plan plan;  // Only in Phase::kPlan.
+  // In Phase::kBalance: the shards' loads, and sentences on what keeps them uneven.
   std::vector<ShardBalance> balances;
   std::vector<std::string> obstacles;
 };
@@ -64,8 +63,8 @@ struct OperationEnvironment {
       false;               // False: nodes evict as their settings say, and nobody is told.
   bool rehearses = false;  // The operation works on a Rehearsal (admin/view/rehearsal.h).
 
-  void Report(std::string phase, std::string text, bool finished = false) const {
-    report({.phase = std::move(phase), .text = std::move(text), .finished = finished});
+  void Report(Phase phase, std::string text, bool finished = false) const {
+    report({.phase = phase, .text = std::move(text), .finished = finished});
   }
   // The one gate for a step that loses data. Warns of `harm` if the loss is accepted. Otherwise
   // returns FAILED_PRECONDITION with `harm`, `remedy` and the option that accepts it. `remedy` ends

@@ -94,7 +94,8 @@ absl::Status FindHeldSlots(ClusterControl& control, const SlotMap& map, Rebalanc
 
 void WarnOfAutoBalancer(const ClusterView& view, const OperationEnvironment& environment) {
   if (!view.balances_load) return;
-  environment.Report("risk", "warning: cluster-auto-rebalance knows no weights, and may undo this");
+  environment.Report(Phase::kRisk,
+                     "warning: cluster-auto-rebalance knows no weights, and may undo this");
 }
 
 }  // namespace
@@ -108,7 +109,7 @@ absl::Status Operations::JoinAll(const std::vector<NodeAddress>& nodes) {
     const absl::Span<const NodeAddress> batch = absl::MakeSpan(nodes).subspan(done, size);
     done += batch.size();
     for (const NodeAddress& node : batch) {
-      environment_.Report("join", StrCat("joining ", ToText(node)));
+      environment_.Report(Phase::kJoin, StrCat("joining ", ToText(node)));
       if (size > 1) BeginJoin(control_, node);
     }
     const auto all_are_in = [done](const ClusterView& now) {
@@ -128,7 +129,7 @@ absl::Status Operations::CloseBus() {
   if (status.ok()) return status;
   const std::string open = "the cluster's bus is still open to callers without a password. ";
   if (!absl::IsUnimplemented(status)) return Prefixed(status, open);
-  environment_.Report("secret", absl::StrCat("warning: ", open, status.message()));
+  environment_.Report(Phase::kSecret, absl::StrCat("warning: ", open, status.message()));
   return absl::OkStatus();
 }
 
@@ -212,7 +213,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
   if (assigned == slots::kSlotCount && known == members && AllHaveSlots(*view->map)) {
     RETURN_IF_ERROR(CheckFormedAsAsked(*view, replicas));
     if (auto status = CloseBus(); !status.ok()) return status;
-    environment_.Report("done", "the cluster is formed already", true);
+    environment_.Report(Phase::kDone, "the cluster is formed already", true);
     return absl::OkStatus();
   }
   // A node alone brings the slots of its keys along.
@@ -222,7 +223,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
                " slots: add nodes to it with slotmesh add-node, or start with fresh nodes"));
   }
   if (auto status = JoinAll(others); !status.ok()) return status;
-  environment_.Report("settle", "waiting until all members know each other");
+  environment_.Report(Phase::kSettle, "waiting until all members know each other");
   auto status = WaitUntil("the joining", [&](const ClusterView& now) {
     // A node that joins just after its start creates its shard only afterwards.
     const std::vector<NodeInfo>& nodes = now.map->data().nodes;
@@ -237,7 +238,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
   const size_t primaries = parts->shards.size();
   const size_t replicas_made = parts->nodes.size() - primaries;
   if (replicas_made > 0) {
-    environment_.Report("replicas", StrCat("assigning ", Counted(replicas_made, "replica")));
+    environment_.Report(Phase::kReplicas, StrCat("assigning ", Counted(replicas_made, "replica")));
     if (status = AssignReplicas(*parts); !status.ok()) return status;
   }
   if (status = AssignSlots(*parts); !status.ok()) return status;
@@ -249,7 +250,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
       [](const ClusterView& now) { return now.ok && VotersHaveSettled(now); }, kSettleTimeout);
   if (!status.ok()) return status;
   if (replicas_made > 0) {
-    environment_.Report("copy", "waiting until the replicas have copies");
+    environment_.Report(Phase::kCopy, "waiting until the replicas have copies");
     RETURN_IF_ERROR(
         AwaitEffect(control_, environment_, "the copying", &AllHaveCopies, kSettleTimeout));
     RETURN_IF_ERROR(AwaitInSync(control_, environment_, parts->nodes));
@@ -257,7 +258,7 @@ absl::Status Operations::Form(const std::vector<NodeAddress>& others, int replic
   const std::string with =
       replicas_made == 0 ? "" : StrCat(" and ", Counted(replicas_made, "replica"));
   environment_.Report(
-      "done",
+      Phase::kDone,
       StrCat("the cluster of ", primaries, primaries == 1 ? " primary" : " primaries", with,
              " serves all ", slots::kSlotCount, " slots"),
       true);
@@ -270,12 +271,13 @@ absl::Status Operations::AssignSlots(const Parts& parts) {
   const int owned = before->map->assigned_slots();
   const size_t primaries = parts.shards.size();
   if (owned < slots::kSlotCount) {
-    environment_.Report("assign", StrCat("dealing ", slots::kSlotCount - owned, " slots out to ",
-                                         primaries, primaries == 1 ? " primary" : " primaries"));
+    environment_.Report(Phase::kAssign,
+                        StrCat("dealing ", slots::kSlotCount - owned, " slots out to ", primaries,
+                               primaries == 1 ? " primary" : " primaries"));
     if (auto status = AssignEvenly(parts); !status.ok()) return status;
   }
   if (owned == 0 || primaries == 1) return absl::OkStatus();
-  environment_.Report("assign",
+  environment_.Report(Phase::kAssign,
                       StrCat(owned, " slots are owned already, with their keys: sharing them out"));
   auto status = WaitUntil("the assigning of slots", [](const ClusterView& now) { return now.ok; });
   return status.ok() ? Rebalance({}, kEvenPercent, /*dry_run=*/false) : status;

@@ -289,7 +289,7 @@ TEST_F(OperationsTest, ReshardMovesInPartsAndReports) {
   ASSERT_EQ(Make(control).Reshard("127.0.0.1:7001", 1300, {"1111"}, false), absl::OkStatus());
   EXPECT_EQ(control.moves_.size(), 3u);  // 512 + 512 + 276
   EXPECT_EQ(control.Shard(TestShard(1)).slots.count(), 8192 - 1300);
-  EXPECT_EQ(reports_.front().phase, "plan");
+  EXPECT_EQ(reports_.front().phase, Phase::kPlan);
   EXPECT_EQ(reports_.front().plan.size(), 1u);
   EXPECT_EQ(reports_.back().slots_done, 1300);
   EXPECT_EQ(reports_.back().keys, 13'000u);
@@ -318,7 +318,7 @@ TEST_F(OperationsTest, ReshardWarnsOfATargetWhoseReplicaGetsNoKeys) {
   EXPECT_THAT(reports_.at(1).text, HasSubstr("warning: 127.0.0.1:7002 does not replicate"));
   reports_.clear();
   ASSERT_EQ(Make(control).Reshard("127.0.0.1:7000", 10, {}, /*dry_run=*/true), absl::OkStatus());
-  EXPECT_EQ(reports_.at(1).phase, "done");
+  EXPECT_EQ(reports_.at(1).phase, Phase::kDone);
 }
 
 TEST_F(OperationsTest, ReshardWaitsForAnElectionAndForARestartedPrimary) {

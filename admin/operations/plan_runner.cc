@@ -67,7 +67,7 @@ absl::StatusOr<int> PlanRunner::RunAssignments(const Plan& plan) {
     all |= move.slots;
   }
   if (all.empty()) return 0;
-  environment_.Report("assign",
+  environment_.Report(Phase::kAssign,
                       StrCat("assigning ", all.count(), " slots that have no owner to ",
                              assignments.size(), assignments.size() == 1 ? " shard" : " shards"));
   if (auto status = control_.AssignSlots(assignments, kStepTimeout); !status.ok()) return status;
@@ -84,7 +84,7 @@ void PlanRunner::WarnOfStaleReplicas(const Plan& plan) {
     for (const slots::NodeId& replica : shard.replicas) {
       if (primary == nullptr || view->LinkOf(replica) != LinkState::kDown) continue;
       environment_.Report(
-          "risk",
+          Phase::kRisk,
           StrCat("warning: ", AddressOf(*view->map->FindNode(replica)),
                  " does not replicate, so it gets no keys that move to ", AddressOf(*primary),
                  ". They are lost if it takes over before it has caught up"));
@@ -111,23 +111,23 @@ absl::Status PlanRunner::CheckRest(const Plan& plan) {
 
 absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
   const int total = CountSlots(plan);
-  environment_.report({.phase = "plan", .slots_total = total, .plan = plan});
+  environment_.report({.phase = Phase::kPlan, .slots_total = total, .plan = plan});
   if (plan.empty()) {
-    environment_.Report("done", "nothing to move", true);
+    environment_.Report(Phase::kDone, "nothing to move", true);
     return absl::OkStatus();
   }
   WarnOfStaleReplicas(plan);
   checked_beside_.reset();
   RETURN_IF_ERROR(CheckRest(plan));
   if (dry_run) {
-    environment_.Report("done", StrCat("would ", DescribePlan(plan, "assign", "move")), true);
+    environment_.Report(Phase::kDone, StrCat("would ", DescribePlan(plan, "assign", "move")), true);
     return absl::OkStatus();
   }
   const uint64_t evicted_before = EvictionGuard(control_, environment_).CountEvictions(plan);
   const absl::StatusOr<int> assigned = RunAssignments(plan);
   if (!assigned.ok()) return assigned.status();
   if (environment_.rehearses && total + CountDatabases(plan) > *assigned)
-    environment_.Report("would",
+    environment_.Report(Phase::kWould,
                         "move " + slots::DescribeOwned(total - *assigned, CountDatabases(plan)));
   ProgressReport progress{.slots_done = *assigned, .slots_total = total};
   // Databases go first. A primary that lost its last hash slot before its database arrived would
@@ -141,7 +141,7 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
                                      Counted(CountDatabases(plan), "database"), ": "));
     }
   }
-  progress.phase = "move";
+  progress.phase = Phase::kMove;
   progress.text.clear();
   for (const Move& move : plan) {
     if (move.from.is_zero() || move.database.has_value()) continue;
@@ -158,11 +158,11 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
   // The forecast knows neither the writes of clients nor moves of others that still run.
   const uint64_t evicted = EvictionGuard(control_, environment_).CountEvictions(plan);
   if (evicted > evicted_before) {
-    environment_.Report("risk",
+    environment_.Report(Phase::kRisk,
                         StrCat("warning: the targets have evicted ",
                                Counted(evicted - evicted_before, "key"), " during the move"));
   }
-  progress.phase = "done";
+  progress.phase = Phase::kDone;
   progress.text = DescribePlan(plan, "assigned", "moved");
   progress.finished = true;
   environment_.report(progress);
@@ -172,7 +172,7 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
 absl::Status PlanRunner::RunDatabaseMove(const Move& move, ProgressReport* progress) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
-  progress->phase = "database";
+  progress->phase = Phase::kDatabase;
   progress->text =
       StrCat("moving ", slots::Describe(*move.database), " from ",
              PrimaryAddress(*view->map, move.from), " to ", PrimaryAddress(*view->map, move.to));

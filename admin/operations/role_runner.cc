@@ -72,7 +72,8 @@ void WarnOfSingleCopies(const ClusterView& view, const RoleLayout& layout,
                       name);
       spares.pop_back();
     }
-    environment.Report("risk", StrCat("warning: ", name, " is left without a replica. ", remedy));
+    environment.Report(Phase::kRisk,
+                       StrCat("warning: ", name, " is left without a replica. ", remedy));
   }
 }
 
@@ -95,7 +96,7 @@ absl::Status RoleRunner::AwaitRestOf(Filter concerned, absl::Duration patience) 
     if (now - faultless >= patience) return true;
     if (now - reported >= kReportWaitEvery) {
       reported = now;
-      environment_.Report("copy", "waiting, because " + unrest->text);
+      environment_.Report(Phase::kCopy, "waiting, because " + unrest->text);
     }
     return false;
   };
@@ -124,12 +125,13 @@ absl::Status RoleRunner::CheckRemainder(const ClusterView& view, const RoleLayou
                                                 " share one machine, and ", kRemedy));
   }
   if (could_improve) {
-    environment_.Report("risk",
+    environment_.Report(Phase::kRisk,
                         StrCat("warning: some copies could be further apart, but ", kRemedy));
   } else if (on_one_machine > 0) {
     environment_.Report(
-        "risk", StrCat("warning: the copies of ", Counted(on_one_machine, "shard"),
-                       " stay on one machine, because the other machines have too few nodes"));
+        Phase::kRisk,
+        StrCat("warning: the copies of ", Counted(on_one_machine, "shard"),
+               " stay on one machine, because the other machines have too few nodes"));
   }
   return absl::OkStatus();
 }
@@ -159,18 +161,18 @@ absl::Status RoleRunner::Perform(RoleStep::Kind kind, const slots::NodeInfo& mem
   absl::Status asked;
   switch (kind) {
     case RoleStep::Kind::kReplicate:
-      environment_.Report("replicas",
+      environment_.Report(Phase::kReplicas,
                           StrCat("making ", name, " a replica of ", AddressOf(primary)));
       asked = GuardedAssign(control_, environment_, member.id, other->id);
       break;
     case RoleStep::Kind::kDetach:
-      environment_.Report("replicas", StrCat("making ", name, " a primary without slots"));
+      environment_.Report(Phase::kReplicas, StrCat("making ", name, " a primary without slots"));
       asked = GuardedDetach(control_, environment_, member);
       break;
     case RoleStep::Kind::kPromote:
       RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion(member.id));
       RETURN_IF_ERROR(AwaitOldLeases(control_, environment_));
-      environment_.Report("failover", StrCat(name, " takes over from ", AddressOf(primary)));
+      environment_.Report(Phase::kFailover, StrCat(name, " takes over from ", AddressOf(primary)));
       asked = control_.PromoteMember(member, cause_);
       break;
   }

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "admin/rpc/wire_enums.h"
 #include "admin/rpc/wire_finding.h"
 #include "admin/rpc/wire_names.h"
 
@@ -147,7 +148,7 @@ wire::CheckReply ToWire(const ClusterView& view, const std::vector<Finding>& fin
 
 wire::Progress ToWire(const ProgressReport& report, const slots::SlotMap& map) {
   wire::Progress out;
-  out.set_phase(report.phase);
+  SetPhase(report.phase, &out);
   out.set_text(report.text);
   out.set_slots_done(report.slots_done);
   out.set_slots_total(report.slots_total);

@@ -6,10 +6,12 @@
 
 #include <initializer_list>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "admin/rpc/admin.pb.h"
 #include "admin/view/cluster_view.h"
+#include "admin/view/phase.h"
 
 namespace slotmesh::admin {
 
@@ -49,6 +51,13 @@ inline CopyState CopyOf(const wire::Node& replica) {
 }
 // True for a replica that can catch up with its primary without a full sync, as a hand-over needs.
 inline bool FollowsStream(const wire::Node& replica) { return replica.replication_offset() > 0; }
+
+inline bool IsIn(const wire::Progress& progress, Phase phase) {
+  return progress.phase() == NameOf(phase);
+}
+inline void SetPhase(Phase phase, wire::Progress* progress) {
+  progress->set_phase(std::string(NameOf(phase)));
+}
 
 inline bool IsServing(const wire::ClusterStatus& status) { return status.state() == "ok"; }
 

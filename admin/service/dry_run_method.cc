@@ -2,19 +2,20 @@
 
 #include <algorithm>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "absl/strings/str_join.h"
 #include "admin/rpc/admin.pb.h"
 #include "admin/rpc/methods.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/service/method.h"
 
 namespace slotmesh::admin {
 namespace {
 
 // The other phases would claim that something is being changed.
-constexpr std::string_view kRehearsedPhases[] = {"skip", "balance", "plan", "risk", "would"};
+constexpr Phase kRehearsedPhases[] = {Phase::kSkip, Phase::kBalance, Phase::kPlan, Phase::kRisk,
+                                      Phase::kWould};
 
 absl::StatusOr<const AdminMethod*> FindRehearsedMethod(const wire::DryRunRequest& request) {
   ASSIGN_OR_RETURN(const AdminMethod* const method, FindAdminMethod(request.method()));
@@ -28,7 +29,7 @@ absl::Status OnDryRun(RunningCall& call, const wire::DryRunRequest& request) {
   if (options.rehearse == nullptr) return absl::UnimplementedError("the node has no dry runs");
   const Rehearsal rehearsal = options.rehearse([&call](const std::string& text) {
     wire::Progress step;
-    step.set_phase("would");
+    SetPhase(Phase::kWould, &step);
     step.set_text(text);
     call.Send(&step);
   });
@@ -47,11 +48,12 @@ absl::Status OnDryRun(RunningCall& call, const wire::DryRunRequest& request) {
     wire::Progress progress;
     progress.ParseFromString(reply);
     if (progress.finished()) last.set_text(progress.text());
-    return std::ranges::count(kRehearsedPhases, progress.phase()) == 0 || call.Send(&progress);
+    const auto is_current = [&](Phase phase) { return IsIn(progress, phase); };
+    return std::ranges::none_of(kRehearsedPhases, is_current) || call.Send(&progress);
   };
   RunningCall rehearsed{.state = state, .method = *method, .caller = caller, .dry_run = true};
   RETURN_IF_ERROR(method->run(rehearsed, request.request()));
-  last.set_phase("done");
+  SetPhase(Phase::kDone, &last);
   last.set_finished(true);
   call.Send(&last);
   return absl::OkStatus();

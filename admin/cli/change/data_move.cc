@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "admin/cli/dry_run.h"
 #include "admin/cli/render.h"
+#include "admin/rpc/wire_enums.h"
 #include "slots/database_text.h"
 
 namespace slotmesh::admin {
@@ -63,12 +64,12 @@ int RunDataMove(const Invocation& cli, const ClusterClient& cluster, const DataM
   return cli.ShowProgress([&](const AdminClient::OnProgress& next) {
     wire::Progress balance;
     return NameNewerOption(move, cluster.entry().Change(move.request, [&](wire::Progress progress) {
-      if (progress.phase() == "balance") balance = progress;
-      if (progress.phase() == "plan" || progress.finished()) {
+      if (IsIn(progress, Phase::kBalance)) balance = progress;
+      if (IsIn(progress, Phase::kPlan) || progress.finished()) {
         *progress.mutable_balances() = balance.balances();
         *progress.mutable_obstacles() = balance.obstacles();
       }
-      if (progress.phase() == "plan" && !move.asks)
+      if (IsIn(progress, Phase::kPlan) && !move.asks)
         ShowPlanTables(cli, cluster.status(), move, progress);
       next(progress);
     }));

@@ -225,7 +225,7 @@ int Failover(const Invocation& cli, const FailoverArguments& args) {
     if (cli.dry_run) return DryRun().Show(cli);
     return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
       wire::Progress done;
-      done.set_phase("done");
+      SetPhase(Phase::kDone, &done);
       done.set_text(absl::StrCat(name, is_primary ? " is the primary" : " is not a primary"));
       done.set_finished(true);
       on_progress(done);
@@ -328,7 +328,7 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
     ASSIGN_OR_RETURN(AdminClient* const replica, cluster->AdminOf(node));
     if (cli.dry_run) return run.Rehearse(*replica, request);
     return replica->Change(request, [&](const wire::Progress& progress) {
-      if (progress.phase() == "risk") environment.report(progress.text());
+      if (IsIn(progress, Phase::kRisk)) environment.report(progress.text());
     });
   };
   environment.check_restart = [&](const wire::Node& node) {

@@ -13,6 +13,7 @@
 #include "admin/cli/commands.h"
 #include "admin/cli/dry_run.h"
 #include "admin/declared/declaration.h"
+#include "admin/rpc/wire_enums.h"
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/session/cluster_client.h"
@@ -97,7 +98,7 @@ int PodStop(const Invocation& cli, const PodStopArguments& args) {
     if (!result.ok()) return result.status();
     if (const wire::Node* const self = SelfOf(cluster.status())) ExcuseReplica(cluster, *self);
     wire::Progress done;
-    done.set_phase("done");
+    SetPhase(Phase::kDone, &done);
     done.set_text(*result);
     done.set_finished(true);
     on_progress(done);

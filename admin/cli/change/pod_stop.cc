@@ -5,6 +5,7 @@
 
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
+#include "admin/view/poll.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -25,11 +26,12 @@ absl::StatusOr<uint32_t> ReadStopLimit(const PodStopEnvironment& env) {
 }
 
 absl::StatusOr<uint32_t> AwaitLimit(const PodStopEnvironment& env) {
-  const absl::Time end = env.now() + kApiPatience;
-  for (;; env.sleep(kApiInterval)) {
-    absl::StatusOr<uint32_t> limit = ReadStopLimit(env);
-    if (!IsTransient(limit.status()) || env.now() >= end) return limit;
+  absl::StatusOr<uint32_t> limit;
+  for (Poll poll(env, kApiPatience, kApiInterval); poll.Next();) {
+    limit = ReadStopLimit(env);
+    if (!IsTransient(limit.status())) break;
   }
+  return limit;
 }
 
 enum class Fate { kHasLeft, kRestarts, kAllPodsStop };
@@ -83,7 +85,7 @@ absl::StatusOr<Fate> AwaitTurn(uint32_t ordinal, const PodStopEnvironment& env) 
 absl::StatusOr<std::string> HandOver(const PodStopEnvironment& env) {
   absl::Status last = absl::DeadlineExceededError("no replica has a copy yet");
   std::string successor;
-  for (const absl::Time end = env.now() + kNodePatience; env.now() < end; env.sleep(kPoll)) {
+  for (Poll poll(env, kNodePatience, kPoll); poll.Next();) {
     const absl::StatusOr<wire::ClusterStatus> status = env.status();
     if (!status.ok()) return status.status();
     const auto& nodes = status->nodes();

@@ -9,6 +9,7 @@
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "admin/view/loss.h"
+#include "admin/view/poll.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
@@ -77,8 +78,7 @@ class Roll {
       return IsOnline(node) && !node.version().empty();
     };
     wire::ClusterStatus status;
-    for (const absl::Time end = environment_.now() + kSettleTime; environment_.now() < end;
-         environment_.sleep(kPollEvery)) {
+    for (Poll poll(environment_, kSettleTime, kPollEvery); poll.Next();) {
       status = environment_.look(restarted_.back()).value_or(wire::ClusterStatus());
       if (!status.leader().empty() && std::ranges::all_of(status.nodes(), has_reported)) break;
     }
@@ -90,11 +90,12 @@ class Roll {
 
   // Returns the first status without a problem, or the last one after kSettleTime.
   absl::StatusOr<wire::ClusterStatus> SettledStatus() const {
-    const absl::Time end = environment_.now() + kSettleTime;
-    for (;; environment_.sleep(kPollEvery)) {
-      absl::StatusOr<wire::ClusterStatus> status = environment_.look("");
-      if (!status.ok() || ProblemOf(*status).empty() || environment_.now() >= end) return status;
+    absl::StatusOr<wire::ClusterStatus> status;
+    for (Poll poll(environment_, kSettleTime, kPollEvery); poll.Next();) {
+      status = environment_.look("");
+      if (!status.ok() || ProblemOf(*status).empty()) break;
     }
+    return status;
   }
 
   // Returns the status in which the member's stop is claimed, or one that lacks the member.
@@ -169,15 +170,11 @@ class Roll {
 
   // Until the member is back and all is well, as another member sees it and it does itself.
   absl::Status WaitFor(const std::string& id, uint64_t old_boot, const std::string& name) {
-    const absl::Time end = environment_.now() + options_.timeout_per_node;
     std::string problem = "it has not come back";
     uint64_t wanted_offset = 0;
-    absl::Time explain_at = environment_.now() + kExplainEvery;
-    for (; environment_.now() < end; environment_.sleep(kPollEvery)) {
-      if (environment_.now() >= explain_at) {
-        explain_at += kExplainEvery;
+    for (Poll poll(environment_, options_.timeout_per_node, kPollEvery); poll.Next();) {
+      if (poll.ReportIsDue(kExplainEvery))
         environment_.report(absl::StrCat("waiting after the restart of ", name, ": ", problem));
-      }
       const absl::StatusOr<wire::ClusterStatus> status = environment_.look(id);
       if (!status.ok()) {
         problem = std::string(status.status().message());

@@ -15,6 +15,7 @@
 #include "admin/import/source.h"
 #include "admin/resp/cause.h"
 #include "admin/session/advice.h"
+#include "admin/view/poll.h"
 #include "node/resp/errors.h"
 #include "node/resp/split_args.h"
 #include "slots/base/status_macros.h"
@@ -73,20 +74,20 @@ class KeyRecovery {
 
   // The keys of an open slot do not count as stranded, although clients may miss them too.
   absl::Status AwaitNoOpenSlots() const {
-    const absl::Time end = cli_.environment.now() + kOpenSlotsWait;
-    for (;; cli_.environment.sleep(kOpenSlotsPoll)) {
+    std::string obstacle;
+    for (Poll poll(cli_.environment, kOpenSlotsWait, kOpenSlotsPoll); poll.Next();) {
       ASSIGN_OR_RETURN(
           const auto check,
           cluster_.Call<wire::CheckReply>(holder_, wire::CheckRequest(), cli_.connect.timeout()));
       const auto open = std::ranges::find(check.findings(), NameOf(ClusterCondition::kSlotsOpen),
                                           &wire::Finding::state);
       if (open == check.findings().end()) return absl::OkStatus();
-      if (cli_.environment.now() < end) continue;
-      return WithAdvice(
-          absl::FailedPreconditionError("refused, because " + open->text()),
-          "If no tool is moving keys, run CLUSTER SETSLOT slot STABLE on the source and on the\n"
-          "target. Then repeat this command.");
+      obstacle = open->text();
     }
+    return WithAdvice(
+        absl::FailedPreconditionError("refused, because " + obstacle),
+        "If no tool is moving keys, run CLUSTER SETSLOT slot STABLE on the source and on the\n"
+        "target. Then repeat this command.");
   }
 
   absl::StatusOr<slots::SlotSet> FindSlots() const {

@@ -12,6 +12,7 @@
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/view/loss.h"
+#include "admin/view/poll.h"
 #include "gossip/bus/refusal.h"
 #include "slots/base/status_macros.h"
 
@@ -42,7 +43,7 @@ std::string RiskOfPromoting(const wire::Node& replica, const wire::FailoverState
 
 }  // namespace
 
-absl::Status ZoneFailover::Poll() {
+absl::Status ZoneFailover::Refresh() {
   ASSIGN_OR_RETURN(status_, environment_.status());
   Members asked = SortedByAddress(status_);
   // With force, a member that the entry does not hear may still serve behind a partition.
@@ -67,14 +68,13 @@ absl::Status ZoneFailover::Poll() {
 }
 
 absl::Status ZoneFailover::Await(absl::FunctionRef<absl::Status()> check, int timeouts) {
-  const absl::Time deadline = environment_.now() + timeouts * node_timeout_;
-  for (;;) {
-    absl::Status status = Poll();
+  absl::Status status;
+  for (Poll poll(environment_, timeouts * node_timeout_, kZonePollEvery); poll.Next();) {
+    status = Refresh();
     if (status.ok()) status = check();
-    const bool is_final = status.ok() || absl::IsPermissionDenied(status);
-    if (is_final || environment_.now() >= deadline) return status;
-    environment_.sleep(kZonePollEvery);
+    if (status.ok() || absl::IsPermissionDenied(status)) break;
   }
+  return status;
 }
 
 const wire::FailoverStateReply* ZoneFailover::StateOf(const wire::Node& member) const {
@@ -234,7 +234,7 @@ absl::Status ZoneFailover::CheckAllServe() const {
 
 absl::StatusOr<ZonePlan> ZoneFailover::Prepare() {
   lost_.clear();
-  RETURN_IF_ERROR(Poll());
+  RETURN_IF_ERROR(Refresh());
   RETURN_IF_ERROR(CheckZonesExist());
   RETURN_IF_ERROR(force_ ? CheckOldSiteIsStopped() : CheckCanHandOver());
   // Replicas reconnect for a moment after an earlier hand-over.

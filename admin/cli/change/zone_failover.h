@@ -67,10 +67,10 @@ class ZoneFailover {
   absl::StatusOr<ZoneOutcome> Run();
 
  private:
-  using Members = std::vector<const wire::Node*>;  // Valid until the next Poll().
+  using Members = std::vector<const wire::Node*>;  // Valid until the next Refresh().
 
   // Updates status_ and states_. With force, it skips the members in lost_.
-  absl::Status Poll();
+  absl::Status Refresh();
   // Polls until `check` succeeds. Returns its last error after so many node timeouts.
   absl::Status Await(absl::FunctionRef<absl::Status()> check, int timeouts = kPatienceTimeouts);
   // Null if the member has not answered the last poll.

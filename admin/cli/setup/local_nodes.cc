@@ -13,6 +13,7 @@
 #include "admin/session/process.h"
 #include "admin/setup/installation.h"
 #include "admin/setup/inventory.h"
+#include "admin/view/poll.h"
 #include "slots/base/check.h"
 #include "slots/base/host_port.h"
 #include "slots/base/status_macros.h"
@@ -110,17 +111,14 @@ absl::Status LocalNodes::Stop(const Ports& ports) const {
     Terminate(*pid);
     kill(*pid, SIGCONT);  // As systemd does, in case the process is frozen.
   }
-  const absl::Time end = environment_.now() + kDaemonStopTimeout;
+  Poll poll(environment_, kDaemonStopTimeout, absl::Milliseconds(10));
   for (const auto& [port, pid] : running) {
-    for (absl::Time explain_at = environment_.now() + kExplainStopEvery;
-         WorksIn(pid, paths_.DataOf(port));) {
-      if (environment_.now() >= explain_at) {
-        explain_at += kExplainStopEvery;
+    while (WorksIn(pid, paths_.DataOf(port))) {
+      if (poll.ReportIsDue(kExplainStopEvery)) {
         environment_.err(
             StrCat("waiting for process ", pid, " to end. Its log is ", paths_.LogOf(port), "\n"));
       }
-      if (environment_.now() >= end) return Blame(port, "does not stop");
-      environment_.sleep(absl::Milliseconds(10));
+      if (!poll.Next()) return Blame(port, "does not stop");
     }
   }
   return absl::OkStatus();

@@ -22,6 +22,7 @@
 #include "admin/setup/ports.h"
 #include "admin/view/byte_text.h"
 #include "admin/view/info_fields.h"
+#include "admin/view/poll.h"
 #include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
 #include "slots/base/host_port.h"
@@ -178,8 +179,6 @@ absl::StatusOr<std::string> InstalledSerial(const setup::MachinePaths& paths,
                            installed.bundle());
 }
 
-// Waits until the node has loaded its data, and the certificate with this serial unless it is
-// empty.
 // A node that was removed, or has lost its folder, starts as a cluster of its own.
 void WarnIfNoMember(const HostPort& address, const OpenConnection& open,
                     const CliEnvironment& environment) {
@@ -190,26 +189,27 @@ void WarnIfNoMember(const HostPort& address, const OpenConnection& open,
                          ToText(address), "\n"));
 }
 
+// Waits until the node has loaded its data, and the certificate with this serial unless it is
+// empty.
 absl::Status AwaitLocalNode(const LocalNodes& nodes, const OpenConnection& open,
                             const HostPort& address, const std::string& serial,
                             const CliEnvironment& environment) {
-  for (absl::Time end = environment.now() + kNodeStartTimeout;;
-       environment.sleep(absl::Milliseconds(50))) {
+  absl::StatusOr<InfoFields> info;
+  for (Poll poll(environment, kNodeStartTimeout, absl::Milliseconds(50)); poll.Next();) {
     if (!nodes.Find(address.port).has_value()) return nodes.Blame(address.port, "has ended");
-    const absl::StatusOr<InfoFields> info = AskInfo(open, address);
+    info = AskInfo(open, address);
     if (absl::IsUnauthenticated(info.status()) && !IsTlsFailure(CauseOf(info.status())))
       return info.status();
-    if (info.ok() && InfoNumber(*info, "loading") != 0) {
-      end = environment.now() + kNodeStartTimeout;
-    } else if (info.ok() &&
-               (serial.empty() || InfoField(*info, "tls_server_cert_serial") == serial)) {
+    if (!info.ok()) continue;
+    if (InfoNumber(*info, "loading") != 0) {
+      poll.ExtendDeadline();
+    } else if (serial.empty() || InfoField(*info, "tls_server_cert_serial") == serial) {
       return absl::OkStatus();
-    } else if (environment.now() >= end) {
-      return nodes.Blame(address.port,
-                         info.ok() ? "has not loaded the certificate " + nodes.paths().identity()
-                                   : StrCat("is not ready: ", info.status().message()));
     }
   }
+  return nodes.Blame(address.port,
+                     info.ok() ? "has not loaded the certificate " + nodes.paths().identity()
+                               : StrCat("is not ready: ", info.status().message()));
 }
 
 // An interrupted `machine stop` has left an announcement, which holds up other machines.
