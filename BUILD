@@ -9,7 +9,7 @@ exports_files([
 
 filegroup(
     name = "reference_pages",
-    srcs = glob(["docs/reference/*.md"]),
+    srcs = glob(["docs/reference/**/*.md"]),
 )
 
 # Clusters under virtual time, network and disks. gossip/sim/seeds.h says how to let them run for a

@@ -7,8 +7,9 @@ SOURCES = glob(
     exclude = ["*_test.py"],
 )
 
-TABLES = glob(["notes/*.yml"]) + [
+TABLES = [
     "meanings.yml",
+    "//:reference_pages",
     "//admin/monitoring:alerts.yml",
     "//admin/cli:print_subcommands",
     "//node/app:print_tables",
@@ -26,9 +27,6 @@ python_test(
     name = "reference_test",
     size = "small",
     srcs = SOURCES,
-    data = TABLES + [
-        "//:reference_pages",
-        "//e2e:peer_directives",
-    ],
+    data = TABLES + ["//e2e:peer_directives"],
     main = "reference_test.py",
 )

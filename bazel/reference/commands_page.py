@@ -80,5 +80,4 @@ def blocks(commands: list[Row], notes: Notes) -> list[str]:
     for heading, members in sorted(groups.items()):
         rows = [_cells(command, notes) for command in members]
         found += [f"## {heading}", table(["Command", "Summary", "Single port"], rows)]
-        found += notes.sections(map(_name, members))
     return found

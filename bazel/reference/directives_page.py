@@ -125,6 +125,4 @@ def blocks(directives: list[Row], descriptions: dict[str, Row], notes: Notes) ->
         table(titles, shared),
         _INERT.format(count=len(inert)),
         table(["Directive", "Default"], inert),
-        "## Notes",
-        *notes.sections(row["name"] for row in rows),
     ]

@@ -25,4 +25,4 @@ the order of this table, so that a state precedes those whose remedy depends on 
 def blocks(names: list[str], meanings: dict[str, str], notes: Notes) -> list[str]:
     check_notes("meanings.yml, findings", meanings, names)
     rows = [(code(name), meanings[name] + notes.link(name)) for name in names]
-    return [_INTRODUCTION, table(["Finding", "Meaning"], rows), *notes.sections(names, level=2)]
+    return [_INTRODUCTION, table(["Finding", "Meaning"], rows)]

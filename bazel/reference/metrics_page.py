@@ -3,7 +3,6 @@
 import re
 
 from page_parts import Row, check_notes, code, codes, prose, table
-from written_notes import Notes
 
 _INTRODUCTION = """\
 # Metrics and alerts
@@ -29,16 +28,15 @@ _FAMILY = re.compile(r"^# HELP (\S+) (.+)\n# TYPE \1 (\w+)\n((?:[^#].*\n)+)", re
 _LABEL = re.compile(r'(\w+)="(?:\\.|[^"\\])*"')
 
 
-def _metrics(text: str, notes: Notes) -> list[str]:
+def _metrics(text: str) -> str:
     families = sorted(_FAMILY.findall(text))
     if len(families) != text.count("# TYPE "):
         raise ValueError("a metric has no help")
     rows = []
     for name, meaning, kind, samples in families:
         labels = [label for label in dict.fromkeys(_LABEL.findall(samples)) if label != "le"]
-        rows.append([code(name), kind, codes(labels), prose(meaning) + notes.link(name)])
-    titles = ["Metric", "Type", "Labels", "Meaning"]
-    return [table(titles, rows), *notes.sections(name for name, *_ in families)]
+        rows.append([code(name), kind, codes(labels), prose(meaning)])
+    return table(["Metric", "Type", "Labels", "Meaning"], rows)
 
 
 def _alerts(rules: list[Row], meanings: dict[str, str]) -> list[str]:
@@ -54,13 +52,13 @@ def _alerts(rules: list[Row], meanings: dict[str, str]) -> list[str]:
     return found
 
 
-def blocks(metrics: str, alerts: Row, meanings: dict[str, str], notes: Notes) -> list[str]:
+def blocks(metrics: str, alerts: Row, meanings: dict[str, str]) -> list[str]:
     """`metrics` is the text of /metrics, and `alerts` is the content of the rule file."""
     rules = [rule for group in alerts["groups"] for rule in group["rules"] if "alert" in rule]
     check_notes("meanings.yml, alerts", meanings, (rule["alert"] for rule in rules))
     return [
         _INTRODUCTION,
-        *_metrics(metrics, notes),
+        _metrics(metrics),
         _ALERTS,
         *_alerts(rules, meanings),
     ]

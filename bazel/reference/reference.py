@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Writes the pages of docs/reference. Bazel runs it in a folder that has the files of `TABLES`."""
+"""Writes the generated pages of docs/reference. Bazel runs it beside the files of `TABLES`."""
 
 import json
 import os
@@ -14,10 +14,11 @@ import findings_page
 import metrics_page
 import tool_page
 import yaml  # type: ignore[import]
-from written_notes import KINDS, Notes
+from written_notes import Notes
 
 FOLDER = Path("docs/reference")
 REWRITE = "bazel run //bazel/reference:rewrite"
+NOTICE = f"<!-- Generated. Do not edit this page; run `{REWRITE}`. -->"
 
 
 def _printed_by(program: str) -> Any:
@@ -37,28 +38,26 @@ def read_tables() -> dict[str, Any]:
         "alerts": _load("admin/monitoring/alerts.yml"),
         "directive_notes": _load("node/config/directive_notes.yml"),
         "meanings": _load("bazel/reference/meanings.yml"),
-        "notes": {str(path): _load(path) for path in Path("bazel/reference/notes").glob("*.yml")},
+        "notes": {path.name: path.read_text("utf-8") for path in FOLDER.glob("notes/*.md")},
     }
 
 
 def render(tables: dict[str, Any]) -> dict[str, str]:
     """The text of each page by its file name. Raises ValueError if a note is missing or unused."""
     meanings = tables["meanings"]
-    notes = {kind: Notes(tables["notes"], kind) for kind in KINDS}
+    notes = {page: Notes(page, text) for page, text in tables["notes"].items()}
     pages = {
-        "commands.md": commands_page.blocks(tables["commands"], notes["commands"]),
+        "commands.md": commands_page.blocks(tables["commands"], notes["commands.md"]),
         "directives.md": directives_page.blocks(
-            tables["directives"], tables["directive_notes"], notes["directives"]),
+            tables["directives"], tables["directive_notes"], notes["directives.md"]),
         "findings.md": findings_page.blocks(
-            tables["findings"], meanings["findings"], notes["findings"]),
-        "metrics.md": metrics_page.blocks(
-            tables["metrics"], tables["alerts"], meanings["alerts"], notes["metrics"]),
-        "tool.md": tool_page.blocks(tables["tool"], notes["tool"]),
+            tables["findings"], meanings["findings"], notes["findings.md"]),
+        "metrics.md": metrics_page.blocks(tables["metrics"], tables["alerts"], meanings["alerts"]),
+        "tool.md": tool_page.blocks(tables["tool"], notes["tool.md"]),
     }
     for page_notes in notes.values():
-        page_notes.check_all_shown()
-    notice = f"<!-- Generated. Do not edit this page; run `{REWRITE}`. -->"
-    return {name: "\n\n".join([notice, *blocks]) + "\n" for name, blocks in pages.items()}
+        page_notes.check_all_linked()
+    return {name: "\n\n".join([NOTICE, *blocks]) + "\n" for name, blocks in pages.items()}
 
 
 def main() -> None:

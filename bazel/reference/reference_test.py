@@ -22,7 +22,8 @@ class ReferenceTest(unittest.TestCase):
         cls.tables = reference.read_tables()
 
     def test_the_pages_are_current(self):
-        stored = {path.name: path.read_text("utf-8") for path in reference.FOLDER.glob("*.md")}
+        found = {path.name: path.read_text("utf-8") for path in reference.FOLDER.glob("*.md")}
+        stored = {name: text for name, text in found.items() if text.startswith(reference.NOTICE)}
         pages = reference.render(self.tables)
         changes = []
         for name in sorted(stored.keys() | pages.keys()):
@@ -53,32 +54,27 @@ class ReferenceTest(unittest.TestCase):
             with self.subTest(name), self.assertRaisesRegex(ValueError, f"'{name}'"):
                 reference.render(tables)
 
-    def test_the_notes_of_all_files_appear_at_their_name(self):
-        for kind, name, heading, anchor in (
-            ("commands", "FT.SEARCH", "Notes on `FT.SEARCH`", "notes-on-ftsearch"),
-            ("commands", "ACL LOG", "Notes on `ACL LOG`", "notes-on-acl-log"),
-            ("directives", "save", "Notes on `save`", "notes-on-save"),
-            ("findings", "no-lease", "Notes on `no-lease`", "notes-on-no-lease"),
-            ("metrics", "slotmesh_keys", "Notes on `slotmesh_keys`", "notes-on-slotmesh_keys"),
-            ("tool", "backup start", "backup start", None),
-        ):
-            notes = {"b": {kind: {name: ["Second\nnote.\n"]}}, "a": {kind: {name: ["First."]}}}
-            page = reference.render({**self.tables, "notes": notes})[f"{kind}.md"]
-            section = page.split(f"## {heading}\n")[1].split("\n##")[0]
-            with self.subTest(name):
-                self.assertIn("\n\n- First.\n- Second note.\n", f"\n{section}")
-                if anchor:
-                    self.assertRegex(page, rf"\n\| `{name}[ `].*\[notes\]\(#{anchor}\)")
+    def render_with_notes_on(self, page, name):
+        notes = {**self.tables["notes"], page: f"# Notes\n\n## `{name}`\n\n- Text.\n"}
+        return reference.render({**self.tables, "notes": notes})
 
-    def test_a_note_that_no_page_can_show_is_an_error(self):
-        for name, maps in (
-            *(("gone", {kind: {"gone": ["Text."]}}) for kind in reference.KINDS),
-            ("command", {"command": {"GET": ["Text."]}}),
-            ("GET", {"commands": {"GET": "No list."}}),
-            ("GET", {"commands": {"GET": [{"A colon": "without quotes."}]}}),
+    def test_only_a_name_that_has_notes_links_to_them(self):
+        for page, name, place, anchor in (
+            ("commands.md", "FT.SEARCH", r"\| `FT\.SEARCH ", "ftsearch"),
+            ("commands.md", "ACL LOG", r"\| `ACL LOG ", "acl-log"),
+            ("directives.md", "save", r"\| `save` ", "save"),
+            ("findings.md", "no-lease", r"\| `no-lease` ", "no-lease"),
+            ("tool.md", "backup start", r"#### backup start\n\n", "backup-start"),
         ):
-            with self.subTest(maps), self.assertRaisesRegex(ValueError, f"subject.*'{name}'"):
-                reference.render({**self.tables, "notes": {"subject": maps}})
+            text = self.render_with_notes_on(page, name)[page]
+            with self.subTest(name):
+                self.assertRegex(text, rf"\n{place}.*\[notes\]\(notes/{page}#{anchor}\)")
+                self.assertEqual(text.count(f"(notes/{page}#"), 1)
+
+    def test_notes_on_a_name_that_does_not_exist_are_an_error(self):
+        for page in (*self.tables["notes"], "other.md"):
+            with self.subTest(page), self.assertRaisesRegex(ValueError, f"{page}.*'gone'"):
+                self.render_with_notes_on(page, "gone")
 
     def test_syntax_is_written_as_in_the_manuals_of_the_peers(self):
         rows = {row["name"]: row["arguments"] for row in self.tables["commands"]}

@@ -14,9 +14,9 @@ _INTRODUCTION = """\
 slotmesh [OPTIONS] SUBCOMMAND [ARGUMENTS]
 ```
 
-`slotmesh help SUBCOMMAND` prints a subcommand's arguments and examples. This page adds notes on
-limits and rare cases. Every subcommand that changes something accepts `--yes`. This page lists that
-option only where the subcommand asks a question."""
+`slotmesh help SUBCOMMAND` prints a subcommand's arguments and examples. The
+[notes](notes/tool.md) add limits and rare cases. Every subcommand that changes something accepts
+`--yes`. This page lists that option only where the subcommand asks a question."""
 
 
 def _meaning(option: Row) -> str:
@@ -63,11 +63,10 @@ def _sections(parent: Row, notes: Notes, path: tuple[str, ...] = ()) -> Iterator
     for command in parent["subcommands"]:
         words = (*path, command["name"])
         yield f"{'#' * (len(words) + 2)} {' '.join(words)}"
-        yield prose(command["summary"])
+        yield prose(command["summary"]) + notes.link(" ".join(words))
         if command["runs"]:
             yield _usage(" ".join(words), command)
             yield from _options(command)
-        yield from notes.bullets(" ".join(words))
         yield from _sections(command, notes, words)
 
 

@@ -4,7 +4,7 @@
     tidy.py [ROOT]      ROOT is the repository, by default the one that this file stands in.
     tidy.py --references [ROOT]     runs only the rule on names in comments and pages.
 
-CONTRIBUTING.md lists the style rules by number.
+docs/internals/style.md lists the style rules by number.
 
 Rules stand in rules_*.py and formatting.py. allow.txt lists the exceptions, each with its reason;
 an exception that nothing needs is a finding too. A file that was clean is not looked at again until
@@ -28,7 +28,6 @@ import rules_folders  # noqa: E402
 import rules_functions  # noqa: E402
 import rules_include  # noqa: E402
 import rules_links  # noqa: E402
-import rules_manual  # noqa: E402
 import rules_names  # noqa: E402
 import rules_references  # noqa: E402
 import rules_state  # noqa: E402
@@ -143,7 +142,6 @@ def run(root):
     findings += rules_folders.check_all(sources)
     findings += rules_unused.check_all(sources)
     findings += rules_links.check_all(root, sources)
-    findings += rules_manual.check_all(sources)
     findings += rules_names.check_all(sources)
     findings += rules_references.check_all(sources)
     with open(f"{root}/{_ALLOW_FILE}", encoding="utf-8") as file:
