@@ -11,7 +11,7 @@ _TREE = {
     "node/db/other.h": "void Shrink();\n",
     "node/db/wire.proto": "",
     "docs/internals/safety.md": "| | Rule |\n|-|-|\n| 1 | One |\n| 2 | Two |\n",
-    "CONTRIBUTING.md": "## Style rules\n### Shape\n1. One\n2. Two\n## Releases\n3. Three\n",
+    "docs/internals/style.md": "## Style rules\n### Shape\n1. One\n2. Two\n## Releases\n3. Three\n",
 }
 
 
@@ -30,7 +30,7 @@ class References(unittest.TestCase):
     def test_accepts_what_exists(self) -> None:
         for comment in (
             "See table.h, db/table.h, node/db/table.h and ../db/table.h.",
-            "wire.pb.h, wire.grpc.pb.h, CONTRIBUTING.md",
+            "wire.pb.h, wire.grpc.pb.h, style.md",
             "kRowsMax, Table::Grow(), Table::~Table, Table::Gr*",
             "SAFETY 1, 2; style rules 1 and 2",
         ):

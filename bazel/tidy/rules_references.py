@@ -15,7 +15,7 @@ from sources import Finding, Source, is_python, is_shell, line_of
 RULE = "reference"
 OUTSIDE_NAMES = "bazel/tidy/outside_names.txt"
 _SAFETY_PAGE = "docs/internals/safety.md"
-_STYLE_PAGE = "CONTRIBUTING.md"
+_STYLE_PAGE = "docs/internals/style.md"
 
 _STRING = r'"(?:\\.|[^"\\\n])*"'
 _C_TOKENS = re.compile(

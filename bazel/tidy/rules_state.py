@@ -14,8 +14,8 @@ _NOT_A_VARIABLE = re.compile(
 )
 _CONSTANT = re.compile(r"\b(?:const|constexpr|consteval|kCorpus)\b")
 _LOCAL_STATIC = re.compile(r"(?<![\w:])static\s+(?!assert|cast)([^;={(]*)[;={(]")
-_RULE_4 = "(style rule 4 in CONTRIBUTING.md)"
-_RULE_7 = "(style rule 7 in CONTRIBUTING.md)"
+_RULE_4 = "(style rule 4 in docs/internals/style.md)"
+_RULE_7 = "(style rule 7 in docs/internals/style.md)"
 _SINGLETON = re.compile(r"\b(?:Get)?(?:Instance|Singleton)\s*\(\s*\)")
 _CLOCK = re.compile(
     r"absl::Now\s*\(|absl::GetCurrentTimeNanos|\b\w*_clock::now\b|\bgettimeofday\s*\(|"

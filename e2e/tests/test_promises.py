@@ -1,6 +1,6 @@
 """What was released works in every later build: names of the public surface, and stored clusters.
 
-CONTRIBUTING.md says how a release adds to both.
+docs/internals/releases.md says how a release adds to both.
 """
 
 import contextlib
