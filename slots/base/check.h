@@ -1,4 +1,4 @@
-// CHECK macros for programmer errors, on in release builds too (style rule 20).
+// CHECK macros for programmer errors, on in release builds too (style rule 20 in CONTRIBUTING.md).
 // Bytes from outside never reach one.
 #ifndef SLOTMESH_SLOTS_BASE_CHECK_H_
 #define SLOTMESH_SLOTS_BASE_CHECK_H_
