@@ -39,6 +39,9 @@ class ConnectedTarget final : public RestoreTarget {
   std::map<std::string, uint64_t> CountEvictions() override;
   std::vector<std::string> AwaitReplicas(const std::set<int>& databases) override;
 
+  absl::Status CheckSharedLibraries(const LibraryTexts& libraries) override {
+    return LibraryCopy(env_.cluster, /*replace=*/false).Check(libraries);
+  }
   absl::Status LoadSharedLibraries(const LibraryTexts& libraries, bool replace) override {
     return LibraryCopy(env_.cluster, replace).Sync(libraries);
   }

@@ -159,6 +159,7 @@ absl::Status Restorer::Check(KeyBatches::OnProgress go_on) {
   RETURN_IF_ERROR(CheckModuleTypes(module_types_, target_));
   RETURN_IF_ERROR(CheckEvictions());
   PlanDatabasesAndLibraries();
+  if (!options_.replace) RETURN_IF_ERROR(CheckLibraries(libraries_, target_));
   // A user who asks for some keys does not expect a change of the whole cluster.
   if (options_.choice.is_partial()) return absl::OkStatus();
   if (!options_.without_module_data) {

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -142,6 +143,15 @@ absl::Status CreateEmptyNamespace(const slots::UserNamespace& wanted, RestoreTar
   return admin->Call<wire::DeleteDatabaseReply>(request).status();
 }
 
+// Returns the shared libraries, and those of tenants.
+std::pair<LibraryTexts, LibraryTexts> SplitByTenancy(const LibraryTexts& libraries) {
+  LibraryTexts shared;
+  LibraryTexts of_tenants;
+  for (const auto& library : libraries)
+    (slots::LibraryPrefixOf(library.first).empty() ? shared : of_tenants).insert(library);
+  return {std::move(shared), std::move(of_tenants)};
+}
+
 // Removes from *libraries those that the cluster has already. Fails if it has another text.
 absl::Status DropPresentLibraries(AdminClient& admin, const std::string& target,
                                   LibraryTexts* libraries) {
@@ -248,15 +258,20 @@ absl::Status CreateDatabases(const std::vector<slots::WholeDatabase>& databases,
   return absl::OkStatus();
 }
 
+absl::Status CheckLibraries(const LibraryTexts& libraries, RestoreTarget& target) {
+  auto [shared, of_tenants] = SplitByTenancy(libraries);
+  if (!of_tenants.empty()) {
+    ASSIGN_OR_RETURN(AdminClient* const admin, target.Admin());
+    RETURN_IF_ERROR(DropPresentLibraries(*admin, target.name(), &of_tenants));
+  }
+  return target.CheckSharedLibraries(shared);
+}
+
 absl::Status LoadLibraries(const LibraryTexts& libraries, bool replace, RestoreTarget& target) {
-  LibraryTexts shared;
-  LibraryTexts of_tenants;
-  for (const auto& library : libraries)
-    (slots::LibraryPrefixOf(library.first).empty() ? shared : of_tenants).insert(library);
+  auto [shared, of_tenants] = SplitByTenancy(libraries);
   if (of_tenants.empty()) return target.LoadSharedLibraries(shared, replace);
   // Only the Admin service takes the libraries of another user.
   ASSIGN_OR_RETURN(AdminClient* const admin, target.Admin());
-  // This check precedes the shared libraries, so that a refusal changes nothing.
   if (!replace) RETURN_IF_ERROR(DropPresentLibraries(*admin, target.name(), &of_tenants));
   RETURN_IF_ERROR(target.LoadSharedLibraries(shared, replace));
   for (const auto& [name, code] : of_tenants) {

@@ -38,7 +38,9 @@ absl::Status CreateDatabases(const std::vector<slots::WholeDatabase>& databases,
                              const std::vector<slots::UserNamespace>& namespaces,
                              RestoreTarget& target);
 
-// REQUIRES: the target takes whole databases if a library is a tenant's.
+// REQUIRES for both: the target takes whole databases if a library is a tenant's.
+// Fails if the target has other code for one of the libraries. Changes nothing.
+absl::Status CheckLibraries(const LibraryTexts& libraries, RestoreTarget& target);
 absl::Status LoadLibraries(const LibraryTexts& libraries, bool replace, RestoreTarget& target);
 
 }  // namespace slotmesh::admin

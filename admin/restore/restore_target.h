@@ -78,7 +78,8 @@ class RestoreTarget {
   virtual std::vector<std::string> AwaitReplicas(const std::set<int>& databases) = 0;
 
   // --- Everything else. ---
-  // As LibraryCopy::Sync().
+  // As LibraryCopy::Check() without `replace`, and LibraryCopy::Sync().
+  virtual absl::Status CheckSharedLibraries(const LibraryTexts& libraries) = 0;
   virtual absl::Status LoadSharedLibraries(const LibraryTexts& libraries, bool replace) = 0;
   // As CopyIndex(). With `whole`, the index goes to that database instead of a numbered one.
   virtual void CreateIndex(const node::StoredIndex& index, const slots::DatabaseName* whole,

@@ -441,8 +441,7 @@ TEST_F(RestoreTest, ADifferentLibraryIsRefusedUnlessItMayBeReplaced) {
   AddFile(RdbText().Library().Library("shop").Key("a"));
   for (const std::string tenant : {"", "shop"}) {
     target_.libraries = {{slots::LibraryPrefixFor(tenant) + "app", LibraryText(tenant, "own")}};
-    EXPECT_THAT(Fail(), HasSubstr("has a different function library"));
-    EXPECT_THAT(target_.changes, IsEmpty());
+    EXPECT_THAT(Refusal(), HasSubstr("has a different function library"));
   }
   options_.replace = true;
   Succeed();

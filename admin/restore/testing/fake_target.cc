@@ -99,11 +99,16 @@ absl::Status FakeTarget::Sink::CheckValueSize(int /*database*/, const node::Entr
 
 // --- Commands on client ports. ---
 
-absl::Status FakeTarget::LoadSharedLibraries(const LibraryTexts& wanted, bool replace) {
+absl::Status FakeTarget::CheckSharedLibraries(const LibraryTexts& wanted) {
   for (const auto& [name, code] : wanted) {
-    if (!replace && libraries.contains(name) && libraries[name] != code)
+    if (libraries.contains(name) && libraries[name] != code)
       return absl::FailedPreconditionError("it has a different function library " + name);
   }
+  return absl::OkStatus();
+}
+
+absl::Status FakeTarget::LoadSharedLibraries(const LibraryTexts& wanted, bool replace) {
+  if (!replace) RETURN_IF_ERROR(CheckSharedLibraries(wanted));
   for (const auto& [name, code] : wanted) {
     RETURN_IF_ERROR(Record("library " + name));
     libraries[name] = code;

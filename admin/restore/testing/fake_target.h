@@ -53,6 +53,7 @@ class FakeTarget final : public RestoreTarget, private AdminClient {
   std::vector<std::string> AwaitReplicas(const std::set<int>& /*databases*/) override {
     return lagging;
   }
+  absl::Status CheckSharedLibraries(const LibraryTexts& wanted) override;
   absl::Status LoadSharedLibraries(const LibraryTexts& wanted, bool replace) override;
   void CreateIndex(const node::StoredIndex& index, const slots::DatabaseName* whole,
                    IndexCopyOptions options, IndexReport* report) override;
