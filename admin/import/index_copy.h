@@ -26,7 +26,7 @@ struct IndexReport {
 std::vector<node::StoredIndex> ReadIndexes(const CopySide& source, IndexReport* report);
 
 struct IndexCopyOptions {
-  bool replace = false;  // RemovalCounts a different index of the same name, but not its documents.
+  bool replace = false;  // Drops a different index of the same name, but not its documents.
   bool dry_run = false;
   bool may_keep = false;  // Without `replace`, a different index is a warning and no failure.
 };

@@ -35,7 +35,28 @@ std::vector<std::string> PrimariesWithFewerCopies(const ClusterView& view, size_
   return names;
 }
 
+bool Sets(const node::SharedEdit& edit, std::string_view directive) {
+  return edit.kind == node::SharedEdit::Kind::kSetSetting && EqualsIgnoreCase(edit.name, directive);
+}
+
 }  // namespace
+
+std::vector<node::SharedEdit> WithImpliedMinimum(std::vector<node::SharedEdit> edits,
+                                                 ConfigControl& config) {
+  constexpr char kMinimum[] = "min-in-sync";
+  const auto turns_synced_on = [](const node::SharedEdit& edit) {
+    return Sets(edit, "write-safety") && EqualsIgnoreCase(edit.value, "synced");
+  };
+  const auto sets_minimum = [&](const node::SharedEdit& edit) { return Sets(edit, kMinimum); };
+  if (std::ranges::none_of(edits, turns_synced_on) || std::ranges::any_of(edits, sets_minimum))
+    return edits;
+  const ConfigReport report = config.Report(/*with_users=*/false).value_or(ConfigReport());
+  for (const ConfigReport::Setting& setting : report.settings) {
+    if (setting.name == kMinimum)
+      edits.push_back({node::SharedEdit::Kind::kSetSetting, kMinimum, setting.value});
+  }
+  return edits;
+}
 
 std::vector<std::string> WarningsOfWriteMinimum(const ClusterView& view,
                                                 const std::vector<node::SharedEdit>& edits) {
@@ -43,9 +64,7 @@ std::vector<std::string> WarningsOfWriteMinimum(const ClusterView& view,
   for (const node::SharedEdit& edit : edits) {
     for (const WriteMinimum& minimum : kWriteMinimums) {
       size_t needed = 0;
-      if (edit.kind != node::SharedEdit::Kind::kSetSetting ||
-          !EqualsIgnoreCase(edit.name, minimum.directive) || !absl::SimpleAtoi(edit.value, &needed))
-        continue;
+      if (!Sets(edit, minimum.directive) || !absl::SimpleAtoi(edit.value, &needed)) continue;
       const auto names = PrimariesWithFewerCopies(view, minimum.primaries_counted, needed);
       if (names.empty()) continue;
       warnings.push_back(StrCat("warning: with ", minimum.directive, " ", needed, ", ",

@@ -100,7 +100,8 @@ absl::Status OnChangeConfig(RunningCall& call, const wire::ChangeConfigRequest& 
   RETURN_IF_ERROR(
       EvictionGuard(call.control(), WarningInReply(call, request, reply)).CheckEdits(edits));
   ASSIGN_OR_RETURN(const ClusterView view, call.control().View());
-  for (const std::string& warning : WarningsOfWriteMinimum(view, edits))
+  for (const std::string& warning :
+       WarningsOfWriteMinimum(view, WithImpliedMinimum(edits, *config)))
     reply->add_warnings(warning);
   const auto cause = call.Explain(CauseScope::kConfig);
   call.audited = true;

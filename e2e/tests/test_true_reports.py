@@ -95,6 +95,12 @@ class WarningTest(ReportTest):
                 self.assert_says(0, "NOREPLICAS", "config", "set", name, fitting + 1, *more, *asked)
             self.assertNotIn("warning", self.tool("config", "set", name, fitting, *asked)[1])
 
+    def test_synced_writes_without_replicas_are_warned_of(self):
+        asked = ("--node", self.form(0)[0].address)
+        for more in (["--dry-run"], []):
+            self.assert_says(0, "NOREPLICAS", "config", "set", "write-safety", "synced", *more,
+                             *asked)
+
     def test_a_spare_member_is_offered_to_a_shard_without_a_replica(self):
         primary = self.form(1)[0]
         asked = ("--node", primary.address)
