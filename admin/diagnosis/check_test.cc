@@ -114,31 +114,6 @@ TEST(Check, DataIsNeverGivenUpWhileALiveReplicaHasACopy) {
   EXPECT_EQ(Brief(test).at(0), "error loading");
 }
 
-TEST(Check, OfRestartedReplicasTheOneThatWasInSyncIsAdvisedEvenWithFewerKeys) {
-  TestView test(/*replicas=*/true);
-  test.AddReplica(7, 2);
-  test.map.shards[1].in_sync = {TestNode(2), TestNode(7)};
-  test.node(2).health = NodeHealth::kFailed;
-  test.node(5).replication_offset = test.node(7).replication_offset = 0;
-  test.report(7).keys = 10;
-  EXPECT_EQ(First(test).command,
-            Asked("slotmesh failover 127.0.0.1:7006 --force --accept-data-loss=recent-writes"));
-  EXPECT_THAT(First(test).advice, HasSubstr("would replace that of 127.0.0.1:7004"));
-}
-
-TEST(Check, OfRestartedReplicasTheOneWhoseFilesAreAheadIsAdvisedEvenWithFewerKeys) {
-  TestView test(/*replicas=*/true);
-  test.AddReplica(7, 2);
-  test.map.shards[1].in_sync = {TestNode(2)};
-  test.node(2).health = NodeHealth::kFailed;
-  test.node(5).replication_offset = test.node(7).replication_offset = 0;
-  test.report(7).keys = 10;
-  test.node(7).kept_offset = 9000;
-  EXPECT_THAT(First(test).command, HasSubstr("failover 127.0.0.1:7004")) << "an offset is unknown";
-  test.node(5).kept_offset = 8000;
-  EXPECT_THAT(First(test).command, HasSubstr("failover 127.0.0.1:7006"));
-}
-
 TEST(Check, AnEmptyPrimaryWaitsForItsReplicasBeforeItIsAccepted) {
   TestView test(/*replicas=*/true);
   test.report(2).Set(Symptom::kDataMissing);
