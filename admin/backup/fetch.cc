@@ -10,6 +10,7 @@
 #include "admin/repository/restore_plan.h"
 #include "admin/repository/time_text.h"
 #include "admin/session/advice.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -55,10 +56,9 @@ absl::StatusOr<FetchedBackup> FetchFull(Workbench& bench, const backup::FullMani
                         .ms = manifest.last_ms,
                         .spread_ms = manifest.last_ms - manifest.first_ms};
   for (const backup::FullPart& part : manifest.parts) {
-    const absl::StatusOr<std::string> path = bench.Download(part.file);
-    if (!path.ok()) return path.status();
+    ASSIGN_OR_RETURN(const std::string path, bench.Download(part.file));
     fetched.data.files.push_back(
-        {*path, SavedFile::Origin{part.state, part.slots, part.overlay, part.ms}});
+        {path, SavedFile::Origin{part.state, part.slots, part.overlay, part.ms}});
     if (part.overlay) fetched.inexact |= part.slots;
   }
   return fetched;
@@ -84,10 +84,9 @@ absl::StatusOr<std::string> ReplayPart(Workbench& bench, const backup::RestorePl
 
 absl::StatusOr<FetchedBackup> FetchMoment(Workbench& bench, const backup::Contents& contents,
                                           int64_t ms, bool needs_record) {
-  const absl::StatusOr<backup::RestorePlan> plan = backup::PlanRestore(contents.logs, ms);
-  if (!plan.ok()) return plan.status();
+  ASSIGN_OR_RETURN(const backup::RestorePlan plan, backup::PlanRestore(contents.logs, ms));
   FetchedBackup fetched{
-      .ms = ms, .continuous = true, .spread_ms = plan->skew_ms + backup::kMarkMillis};
+      .ms = ms, .continuous = true, .spread_ms = plan.skew_ms + backup::kMarkMillis};
   absl::StatusOr<backup::ClusterRecord> record = backup::ReadClusterRecord(bench.repository(), ms);
   if (record.ok()) {
     fetched.data.record = *std::move(record);
@@ -98,7 +97,7 @@ absl::StatusOr<FetchedBackup> FetchMoment(Workbench& bench, const backup::Conten
   } else {
     fetched.warnings.push_back(absl::StrCat(record.status().message(), "."));
   }
-  for (const backup::RestorePlan::Part& part : plan->parts) {
+  for (const backup::RestorePlan::Part& part : plan.parts) {
     // A primary that still records would have outranked an older run by now.
     const int64_t start_ms = part.cut.run.start_ms;
     if (part.log->StartsStale(part.cut.run) &&
@@ -108,10 +107,9 @@ absl::StatusOr<FetchedBackup> FetchMoment(Workbench& bench, const backup::Conten
                                               " from an earlier state. If that was an old primary "
                                               "or a copy, restore a moment before."));
     }
-    const absl::StatusOr<std::string> path = ReplayPart(bench, part, &fetched.warnings);
-    if (!path.ok()) return path.status();
+    ASSIGN_OR_RETURN(const std::string path, ReplayPart(bench, part, &fetched.warnings));
     fetched.data.files.push_back(
-        {*path, SavedFile::Origin{*part.cut.state, part.slots, part.overlay, part.cut.ms}});
+        {path, SavedFile::Origin{*part.cut.state, part.slots, part.overlay, part.cut.ms}});
     if (part.overlay) fetched.inexact |= part.slots;
   }
   return fetched;
@@ -170,19 +168,17 @@ absl::StatusOr<FetchedBackup> FetchBackup(Workbench& bench, const FetchOptions& 
         bench.repository(), backup::ManifestName(options.full_folder));
     return manifest.ok() ? FetchFull(bench, *manifest) : manifest.status();
   }
-  const absl::StatusOr<backup::Contents> contents =
-      backup::ReadContents(bench.repository(), options.with_discarded);
-  if (!contents.ok()) return contents.status();
-  const absl::StatusOr<ChosenBackup> chosen = ChooseBackup(*contents, options.at_ms);
-  if (!chosen.ok()) return chosen.status();
+  ASSIGN_OR_RETURN(const backup::Contents contents,
+                   backup::ReadContents(bench.repository(), options.with_discarded));
+  ASSIGN_OR_RETURN(const ChosenBackup chosen, ChooseBackup(contents, options.at_ms));
   absl::StatusOr<FetchedBackup> fetched =
-      chosen->full != nullptr ? FetchFull(bench, *chosen->full)
-                              : FetchMoment(bench, *contents, chosen->ms, options.needs_record);
+      chosen.full != nullptr ? FetchFull(bench, *chosen.full)
+                             : FetchMoment(bench, contents, chosen.ms, options.needs_record);
   if (!fetched.ok()) return fetched;
-  for (const absl::Status& fault : contents->Faults())
+  for (const absl::Status& fault : contents.Faults())
     fetched->warnings.push_back(absl::StrCat(fault.message(), ". This moment does not need it."));
-  if (options.at_ms.has_value() || contents->logs.empty()) return fetched;
-  if (const absl::Status end = CheckEndOfLogs(*contents, options.now_ms); !end.ok())
+  if (options.at_ms.has_value() || contents.logs.empty()) return fetched;
+  if (const absl::Status end = CheckEndOfLogs(contents, options.now_ms); !end.ok())
     fetched->warnings.push_back(absl::StrCat("Later writes may be missing: ", end.message(), "."));
   return fetched;
 }

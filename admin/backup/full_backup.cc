@@ -178,7 +178,7 @@ absl::Status FullBackupRun::RunRound(const std::vector<SlotCover::Need>& needs,
   std::vector<Job*> begun;
   for (Job& job : jobs) {
     if (!job.status.ok()) continue;
-    if (absl::Status own = CheckSource(job.part.state); !own.ok()) return own;
+    RETURN_IF_ERROR(CheckSource(job.part.state));
     begun.push_back(&job);
   }
   std::ranges::stable_sort(begun, std::greater(),
@@ -224,7 +224,7 @@ absl::Status FullBackupRun::CoverAllSlots(LayoutFinder& finder) {
       const std::vector<SlotCover::Need> needs = cover_.Plan(*layout);
       if (needs.empty())
         return parts > 0 ? absl::OkStatus() : absl::FailedPreconditionError("no shard has a slot");
-      if (absl::Status ran = RunRound(needs, &passing); !ran.ok()) return ran;
+      RETURN_IF_ERROR(RunRound(needs, &passing));
     }
     if (manifest_.parts.size() > parts) {
       advanced = environment_.now();
@@ -259,10 +259,9 @@ absl::StatusOr<StoredBackup> TakeFullBackup(const FullBackupOptions& options,
                                             const CliEnvironment& environment) {
   LayoutFinder finder(options.member, options.open);
   if (const auto layout = finder.Ask(); !layout.ok()) return layout.status();
-  absl::StatusOr<backup::Repository> repository = options.open_repository();
-  if (!repository.ok()) return repository.status();
+  ASSIGN_OR_RETURN(backup::Repository repository, options.open_repository());
   environment.interrupted();  // The threads must inherit the handling of signals.
-  FullBackupRun run(options, environment, *repository);
+  FullBackupRun run(options, environment, repository);
   absl::StatusOr<StoredBackup> stored = run.Run(finder);
   if (!stored.ok()) run.Discard();
   return stored;

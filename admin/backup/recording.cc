@@ -15,11 +15,10 @@
 namespace slotmesh::admin {
 
 absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
-  const absl::StatusOr<Layout> layout = finder_.Ask();
-  if (!layout.ok()) return layout.status();
+  ASSIGN_OR_RETURN(const Layout layout, finder_.Ask());
   std::vector<RecorderInfo> recorders;
   for (const auto& [node, status, info] :
-       AskServers(layout->PrimariesWithSlots(), open_, {"INFO", "persistence", "replication"})) {
+       AskServers(layout.PrimariesWithSlots(), open_, {"INFO", "persistence", "replication"})) {
     if (skips_silent_ && !status.ok() && !info.is_error()) continue;
     RETURN_IF_ERROR(status);
     InfoFields fields = ParseInfoFields(info.text);
@@ -28,9 +27,9 @@ absl::StatusOr<std::vector<RecorderInfo>> Recording::Ask() {
                      fields["backup_base_in_progress"] == "1"});
     if (!absl::SimpleAtoi(fields["backup_restorable_age_seconds"], &one.age_seconds))
       one.age_seconds = 0;
-    one.standalone = !layout->clustered;
-    one.is_replica = !layout->clustered && fields["role"] != "master";
-    one.has_own_replicas = !layout->clustered && fields["connected_slaves"] != "0";
+    one.standalone = !layout.clustered;
+    one.is_replica = !layout.clustered && fields["role"] != "master";
+    one.has_own_replicas = !layout.clustered && fields["connected_slaves"] != "0";
   }
   if (recorders.empty()) return absl::FailedPreconditionError("no shard has a slot");
   return recorders;
@@ -54,14 +53,13 @@ absl::StatusOr<Recording::Settings> Recording::AskSettings() const {
 
 absl::StatusOr<std::string> Recording::ChangeServer(const Settings& settings) const {
   const HostPort& node = finder_.member();
-  absl::StatusOr<RespClient> client = open_(node);
-  if (!client.ok()) return client.status();
+  ASSIGN_OR_RETURN(RespClient client, open_(node));
   std::vector<std::string> words = {"CONFIG", "SET"};
   for (const auto& [name, value] : settings) {
     if (value.has_value()) words.insert(words.end(), {name, *value});
   }
-  if (absl::Status set = StatusOfReply(node, client->Ask(words)); !set.ok()) return set;
-  const absl::Status written = StatusOfReply(node, client->Ask({"CONFIG", "REWRITE"}));
+  RETURN_IF_ERROR(StatusOfReply(node, client.Ask(words)));
+  const absl::Status written = StatusOfReply(node, client.Ask({"CONFIG", "REWRITE"}));
   return written.ok()
              ? ""
              : absl::StrCat("the node forgets this change when it restarts. ", written.message());
@@ -83,9 +81,8 @@ absl::StatusOr<std::string> Recording::Change(const Settings& settings) {
   ASSIGN_OR_RETURN(const auto request, RequestFor(settings));
   if (!request.has_value()) return ChangeServer(settings);
   ASSIGN_OR_RETURN(const Session session, connect_());
-  const auto reply = session.client->Call<wire::ChangeConfigReply>(*request);
-  if (!reply.ok()) return reply.status();
-  return absl::StrJoin(Shortfalls(*reply), " ");
+  ASSIGN_OR_RETURN(const auto reply, session.client->Call<wire::ChangeConfigReply>(*request));
+  return absl::StrJoin(Shortfalls(reply), " ");
 }
 
 std::string PathForNodes(std::string path) {

@@ -22,6 +22,7 @@
 #include "admin/session/process.h"
 #include "node/persist/aof_manifest.h"
 #include "node/resp/request_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/whole_slots.h"
 
 namespace slotmesh::admin {
@@ -100,11 +101,10 @@ absl::Status ScratchNode::ArrangeFiles(const std::string& base) {
 }
 
 absl::Status ScratchNode::Start(const std::string& base, const backup::ShardState& state) {
-  const auto binary =
-      FindServer(options_.server_binary, env_.own_path, env_.getenv("PATH").value_or(""));
-  if (!binary.ok()) return binary.status();
-  if (absl::Status arranged = ArrangeFiles(base); !arranged.ok()) return arranged;
-  const absl::StatusOr<pid_t> pid = StartDaemon(*binary, ScratchArguments(options_, state), folder_,
+  ASSIGN_OR_RETURN(const auto binary, FindServer(options_.server_binary, env_.own_path,
+                                                 env_.getenv("PATH").value_or("")));
+  RETURN_IF_ERROR(ArrangeFiles(base));
+  const absl::StatusOr<pid_t> pid = StartDaemon(binary, ScratchArguments(options_, state), folder_,
                                                 folder_ + kScratchOutput, Lifespan::kOfCaller);
   if (!pid.ok()) return absl::FailedPreconditionError(pid.status().message());
   pid_ = *pid;
@@ -127,12 +127,13 @@ absl::Status ScratchNode::Failure() const {
 
 absl::Status ScratchNode::Ask(const char* command, bool patient) const {
   // The path of a socket has at most 107 bytes, so the folder is named by a descriptor.
-  absl::StatusOr<RespClient> client = RespClient::ConnectLocal(
-      absl::StrCat("/proc/self/fd/", folder_fd_, "/", kScratchSocket), absl::Milliseconds(50));
-  if (!client.ok()) return client.status();
-  absl::StatusOr<node::ReplyValue> reply = client->Ask({command});
+  ASSIGN_OR_RETURN(
+      RespClient client,
+      RespClient::ConnectLocal(absl::StrCat("/proc/self/fd/", folder_fd_, "/", kScratchSocket),
+                               absl::Milliseconds(50)));
+  absl::StatusOr<node::ReplyValue> reply = client.Ask({command});
   while (patient && absl::IsDeadlineExceeded(reply.status()) && !env_.interrupted())
-    reply = client->Next();
+    reply = client.Next();
   if (!reply.ok() || CauseOf(*reply) == Cause::kLoading) return absl::UnavailableError("it loads");
   return reply->is_error() ? Failure() : absl::OkStatus();
 }
@@ -159,14 +160,14 @@ absl::Status ScratchNode::Feed(std::string_view commands) {
     if (errno != EAGAIN && errno != EINTR) return CannotWriteWorkFile(folder_);
     pollfd room{.fd = pipe_fd_, .events = POLLOUT, .revents = 0};
     if (poll(&room, 1, kPipeStallMillis) > 0) continue;
-    if (absl::Status reads = CheckReading(); !reads.ok()) return reads;
+    RETURN_IF_ERROR(CheckReading());
   }
   return absl::OkStatus();
 }
 
 absl::Status ScratchNode::EndLog() {
   for (int unread = 0; ioctl(pipe_fd_, FIONREAD, &unread) != 0 || unread > 0;) {
-    if (absl::Status reads = CheckReading(); !reads.ok()) return reads;
+    RETURN_IF_ERROR(CheckReading());
     env_.sleep(kScratchPoll);
   }
   close(std::exchange(pipe_fd_, -1));
@@ -174,7 +175,7 @@ absl::Status ScratchNode::EndLog() {
 }
 
 absl::Status ScratchNode::Save(const std::string& result) {
-  if (absl::Status ended = EndLog(); !ended.ok()) return ended;
+  RETURN_IF_ERROR(EndLog());
   // The node has read the base before the log. The result takes its room.
   std::error_code error;
   std::filesystem::remove(absl::StrCat(folder_, "/aof/", kScratchBase), error);

@@ -47,21 +47,19 @@ absl::StatusOr<ShardSnapshot> ShardSnapshot::BeginOnReplica(const Options& optio
                                                             const HostPort& replica,
                                                             const OpenConnection& open,
                                                             const CliEnvironment& environment) {
-  absl::StatusOr<RespClient> primary = open(options.primary);
-  if (!primary.ok()) return primary.status();
-  absl::StatusOr<RespClient> client = open(replica);
-  if (!client.ok()) return client.status();
-  const auto before = AskForRecord<backup::NodePosition>(options.primary, *primary, "POSITION");
-  if (!before.ok()) return before.status();
-  ShardSnapshot snapshot(replica, *std::move(client), environment);
-  RETURN_IF_ERROR(snapshot.Cut(options.slots, &*before));
-  const auto after = AskForRecord<backup::NodePosition>(options.primary, *primary, "POSITION");
-  if (!after.ok()) return after.status();
-  if (!before->state.has_value() || !after->state.has_value() ||
-      after->history != before->history || after->changes != before->changes) {
+  ASSIGN_OR_RETURN(RespClient primary, open(options.primary));
+  ASSIGN_OR_RETURN(RespClient client, open(replica));
+  ASSIGN_OR_RETURN(const auto before,
+                   AskForRecord<backup::NodePosition>(options.primary, primary, "POSITION"));
+  ShardSnapshot snapshot(replica, std::move(client), environment);
+  RETURN_IF_ERROR(snapshot.Cut(options.slots, &before));
+  ASSIGN_OR_RETURN(const auto after,
+                   AskForRecord<backup::NodePosition>(options.primary, primary, "POSITION"));
+  if (!before.state.has_value() || !after.state.has_value() || after.history != before.history ||
+      after.changes != before.changes) {
     return absl::UnavailableError("the shard has changed");
   }
-  snapshot.state_ = *before->state;
+  snapshot.state_ = *before.state;
   return snapshot;
 }
 
@@ -73,9 +71,8 @@ absl::StatusOr<ShardSnapshot> ShardSnapshot::Begin(const Options& options,
         BeginOnReplica(options, *options.replica, open, environment);
     if (snapshot.ok()) return snapshot;
   }
-  absl::StatusOr<RespClient> primary = open(options.primary);
-  if (!primary.ok()) return primary.status();
-  ShardSnapshot snapshot(options.primary, *std::move(primary), environment);
+  ASSIGN_OR_RETURN(RespClient primary, open(options.primary));
+  ShardSnapshot snapshot(options.primary, std::move(primary), environment);
   RETURN_IF_ERROR(snapshot.Cut(options.slots, nullptr));
   if (!snapshot.cut_.state.has_value())
     return About(options.primary, absl::UnavailableError("it is no primary with data"));
@@ -100,12 +97,12 @@ absl::Status ShardSnapshot::Read(OnBytes on_bytes) {
       // The file may have grown after an earlier read has found nothing.
       if (bytes.size() == i * kReadBytes) bytes += reply->text;
     }
-    const auto progress = RecordOfReply<backup::SnapshotProgress>(node_, client_.Next());
-    if (!progress.ok()) return progress.status();
+    ASSIGN_OR_RETURN(const auto progress,
+                     RecordOfReply<backup::SnapshotProgress>(node_, client_.Next()));
     offset += bytes.size();
-    absl::Status taken = on_bytes(bytes, *progress);
-    if (!taken.ok() || (progress->done && offset == progress->bytes)) return taken;
-    if (bytes.size() < kReadsInRound * kReadBytes && !progress->done)
+    absl::Status taken = on_bytes(bytes, progress);
+    if (!taken.ok() || (progress.done && offset == progress.bytes)) return taken;
+    if (bytes.size() < kReadsInRound * kReadBytes && !progress.done)
       environment_.sleep(kSnapshotPoll);
   }
   return SnapshotInterrupted();

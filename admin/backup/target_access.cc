@@ -10,6 +10,7 @@
 #include "absl/time/time.h"
 #include "admin/repository/names.h"
 #include "admin/store/crypto.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -83,15 +84,14 @@ bool IsBackupTarget(std::string path) {
 absl::Status WithWorkbench(const UnpackOptions& options, const CliEnvironment& environment,
                            const std::function<void(uint64_t bytes)>& on_progress,
                            absl::FunctionRef<absl::Status(Workbench&)> use) {
-  absl::StatusOr<backup::Repository> repository =
-      OpenTarget(options.repository, environment, /*creates=*/false);
-  if (!repository.ok()) return repository.status();
+  ASSIGN_OR_RETURN(backup::Repository repository,
+                   OpenTarget(options.repository, environment, /*creates=*/false));
   environment.interrupted();  // From here on, an interruption leaves no file behind.
   std::string parent =
       options.work_dir.empty() ? environment.getenv("TMPDIR").value_or("") : options.work_dir;
   if (parent.empty()) parent = access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp";
   WorkFolder folder(parent);
-  Workbench bench({*repository, folder, options.scratch, environment, on_progress});
+  Workbench bench({repository, folder, options.scratch, environment, on_progress});
   return use(bench);
 }
 

@@ -15,6 +15,7 @@
 #include "node/commands/server/digest.h"
 #include "node/extensions/families.h"
 #include "node/keyspace/entry_codec.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -209,13 +210,12 @@ void Verifier::CheckData(const backup::Contents& contents) {
 }  // namespace
 
 absl::StatusOr<Verdict> VerifyBackups(Workbench& bench, bool deep, int64_t now_ms) {
-  const absl::StatusOr<backup::Contents> contents = backup::ReadContents(bench.repository());
-  if (!contents.ok()) return contents.status();
+  ASSIGN_OR_RETURN(const backup::Contents contents, backup::ReadContents(bench.repository()));
   Verifier verifier(bench);
-  verifier.CheckObjects(*contents);
-  if (verifier.is_clean()) verifier.CheckLatest(*contents, now_ms);
-  if (deep && verifier.is_clean()) verifier.CheckData(*contents);
-  verifier.CheckHoles(*contents);  // Last, because an old hole must not prevent the other checks.
+  verifier.CheckObjects(contents);
+  if (verifier.is_clean()) verifier.CheckLatest(contents, now_ms);
+  if (deep && verifier.is_clean()) verifier.CheckData(contents);
+  verifier.CheckHoles(contents);  // Last, because an old hole must not prevent the other checks.
   return verifier.result();
 }
 

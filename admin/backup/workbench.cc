@@ -28,7 +28,7 @@ absl::Status Workbench::DownloadTo(const backup::StoredFile& file, const std::st
 absl::StatusOr<std::string> Workbench::Download(const backup::StoredFile& file) {
   absl::StatusOr<std::string> path = env_.folder.NewPath(".rdb");
   if (!path.ok()) return path;
-  if (absl::Status done = DownloadTo(file, *path); !done.ok()) return done;
+  RETURN_IF_ERROR(DownloadTo(file, *path));
   return path;
 }
 
@@ -48,12 +48,11 @@ absl::StatusOr<std::string> Workbench::ReplayOnto(const std::string& path, const
   std::string unsent;  // The node starts with the first write, so an idle shard needs none.
   for (const backup::ShardLog::Step& step : steps) {
     const std::string name = absl::StrCat(folders.log, "/", step.segment.Name());
-    const absl::StatusOr<std::string> bytes = env_.repository.Get(name);
-    if (!bytes.ok()) return bytes.status();
-    std::optional<std::string> commands = log.Take(step, *bytes);
+    ASSIGN_OR_RETURN(const std::string bytes, env_.repository.Get(name));
+    std::optional<std::string> commands = log.Take(step, bytes);
     if (!commands.has_value()) return env_.repository.Malformed(name);
     unsent = std::move(commands->insert(0, unsent));
-    absl::Status fed = Advance(bytes->size());
+    absl::Status fed = Advance(bytes.size());
     if (fed.ok() && log.has_writes() && !node.started())
       fed = node.Start(path, base.manifest.state);
     if (fed.ok() && node.started()) fed = node.Feed(std::exchange(unsent, {}));

@@ -110,11 +110,10 @@ int SendChange(const Invocation& cli, EditRequest change) {
 }
 
 absl::StatusOr<wire::ConfigReply> AskForConfig(const Invocation& cli, bool with_users) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return session.status();
+  ASSIGN_OR_RETURN(const auto session, cli.Connect());
   wire::ConfigRequest request;
   request.set_with_users(with_users);
-  auto reply = session->client->Call<wire::ConfigReply>(request);
+  auto reply = session.client->Call<wire::ConfigReply>(request);
   return reply.ok() ? reply : ExplainOlderMember(reply.status());
 }
 

@@ -9,6 +9,7 @@
 #include "admin/session/connect.h"
 #include "node/resp/numbers.h"
 #include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 
@@ -56,11 +57,9 @@ ConnectOptions ForCopy(ConnectOptions options) {
 }
 
 absl::StatusOr<ClusterWriter::Environment> ClusterToFill(const Invocation& cli) {
-  const auto member = ChooseNode(ForCopy(cli.connect), cli.environment);
-  if (!member.ok()) return member.status();
-  const auto open_member = ClientPorts(ForCopy(cli.connect));
-  if (!open_member.ok()) return open_member.status();
-  return ClusterWriter::Environment{*member, *open_member, cli.environment.now,
+  ASSIGN_OR_RETURN(const auto member, ChooseNode(ForCopy(cli.connect), cli.environment));
+  ASSIGN_OR_RETURN(const auto open_member, ClientPorts(ForCopy(cli.connect)));
+  return ClusterWriter::Environment{member, open_member, cli.environment.now,
                                     cli.environment.sleep};
 }
 

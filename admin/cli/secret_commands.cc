@@ -8,6 +8,7 @@
 #include "admin/cli/config_change.h"
 #include "admin/cli/dry_run.h"
 #include "admin/cli/render.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -19,9 +20,8 @@ struct RotateArguments {
 
 absl::StatusOr<wire::RotateSecretReply> RequestRotation(const Invocation& cli,
                                                         const wire::RotateSecretRequest& request) {
-  const auto session = cli.Connect();
-  if (!session.ok()) return session.status();
-  return session->client->Call<wire::RotateSecretReply>(request);
+  ASSIGN_OR_RETURN(const auto session, cli.Connect());
+  return session.client->Call<wire::RotateSecretReply>(request);
 }
 
 int RotateClusterSecret(const Invocation& cli, const RotateArguments& args) {

@@ -100,7 +100,7 @@ absl::Status Reconciler::Perform(const LayoutStep& step) {
     case LayoutStep::Kind::kDrainDatabases:
       return operations.DrainDatabases(step.node.shard, step.receivers);
     case LayoutStep::Kind::kSpreadDatabases:
-      if (auto done = operations.SpreadDatabases(step.receivers); !done.ok()) return done;
+      RETURN_IF_ERROR(operations.SpreadDatabases(step.receivers));
       return operations.RunPlan(step.plan, /*dry_run=*/false);
   }
   return absl::OkStatus();

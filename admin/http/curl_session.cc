@@ -14,6 +14,7 @@
 #include "absl/strings/ascii.h"
 #include "admin/http/curl_library.h"
 #include "slots/base/check.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -224,9 +225,8 @@ absl::StatusOr<HttpReply> CurlSession::Send(const HttpCall& call) {
 }  // namespace
 
 absl::StatusOr<HttpSend> OpenCurlSession(std::function<bool()> cancelled) {
-  const absl::StatusOr<CurlLibrary> curl = CurlLibrary::Load();
-  if (!curl.ok()) return curl.status();
-  const auto session = std::make_shared<CurlSession>(*curl, std::move(cancelled));
+  ASSIGN_OR_RETURN(const CurlLibrary curl, CurlLibrary::Load());
+  const auto session = std::make_shared<CurlSession>(curl, std::move(cancelled));
   return HttpSend([session](const HttpCall& call) { return session->Send(call); });
 }
 

@@ -28,15 +28,14 @@ absl::Status DatabaseCatalog::CreateDatabase(const slots::DatabaseName& name,
                                              const slots::DatabaseLimit& limit,
                                              const std::string& on, bool isolated) {
   if (isolated && name.user.empty()) return NobodyToIsolate();
-  const absl::StatusOr<ClusterView> view = control_.View();
-  if (!view.ok()) return view.status();
-  if (view->FindDatabase(name) != nullptr) {
+  ASSIGN_OR_RETURN(const ClusterView view, control_.View());
+  if (view.FindDatabase(name) != nullptr) {
     return absl::AlreadyExistsError(StrCat(
         slots::Describe(name), " exists already; slotmesh database set changes its limit, and ",
         "slotmesh database move its node"));
   }
   const absl::StatusOr<slots::ShardId> shard =
-      on.empty() ? slots::ShardId() : FindReceivingShard(*view, on);
+      on.empty() ? slots::ShardId() : FindReceivingShard(view, on);
   if (!shard.ok()) return shard.status();
   // The record comes first, so that the database never exists without its isolation.
   if (isolated) {
@@ -48,17 +47,15 @@ absl::Status DatabaseCatalog::CreateDatabase(const slots::DatabaseName& name,
 }
 
 absl::Status DatabaseCatalog::IsolateUser(const slots::DatabaseName& name) {
-  const absl::StatusOr<slots::WholeDatabase> database = FindDatabase(control_.View(), name);
-  if (!database.ok()) return database.status();
-  return control_.ChangeNamespace({name.user, true, database->limit}, /*remove=*/false,
+  ASSIGN_OR_RETURN(const slots::WholeDatabase database, FindDatabase(control_.View(), name));
+  return control_.ChangeNamespace({name.user, true, database.limit}, /*remove=*/false,
                                   kStepTimeout);
 }
 
 absl::Status DatabaseCatalog::ShareDatabases(const std::string& user) {
-  const absl::StatusOr<ClusterView> view = control_.View();
-  if (!view.ok()) return view.status();
-  if (view->remembered) return DatabasesUnknown();
-  if (std::ranges::count(view->namespaces, user, &slots::UserNamespace::user) == 0) {
+  ASSIGN_OR_RETURN(const ClusterView view, control_.View());
+  if (view.remembered) return DatabasesUnknown();
+  if (std::ranges::count(view.namespaces, user, &slots::UserNamespace::user) == 0) {
     return absl::NotFoundError(
         StrCat("user '", user, "' is not isolated, and has not lost its last database"));
   }
@@ -85,22 +82,20 @@ absl::Status DatabaseCatalog::LimitDatabase(const slots::DatabaseName& name,
                                             const std::optional<std::string>& policy, bool isolated,
                                             const OperationEnvironment& environment) {
   if (isolated && name.user.empty()) return NobodyToIsolate();
-  absl::StatusOr<slots::WholeDatabase> database = FindDatabase(control_.View(), name);
-  if (!database.ok()) return database.status();
-  if (maxmemory.has_value()) database->limit.maxmemory = *maxmemory;
-  if (policy.has_value()) database->limit.policy = *policy;
-  RETURN_IF_ERROR(EvictionGuard(control_, environment).CheckDatabaseLimit(*database));
+  ASSIGN_OR_RETURN(slots::WholeDatabase database, FindDatabase(control_.View(), name));
+  if (maxmemory.has_value()) database.limit.maxmemory = *maxmemory;
+  if (policy.has_value()) database.limit.policy = *policy;
+  RETURN_IF_ERROR(EvictionGuard(control_, environment).CheckDatabaseLimit(database));
   if (isolated) RETURN_IF_ERROR(IsolateUser(name));
-  return control_.LimitDatabase(*database, kStepTimeout);
+  return control_.LimitDatabase(database, kStepTimeout);
 }
 
 absl::Status DatabaseCatalog::DeleteDatabase(const slots::DatabaseName& name) {
-  const absl::StatusOr<slots::WholeDatabase> database = FindDatabase(control_.View(), name);
-  if (!database.ok()) return database.status();
-  if (auto status = KeepNamespaceIfLast(*database); !status.ok()) return status;
-  if (auto status = control_.DeleteDatabase(*database, kStepTimeout); !status.ok()) return status;
+  ASSIGN_OR_RETURN(const slots::WholeDatabase database, FindDatabase(control_.View(), name));
+  RETURN_IF_ERROR(KeepNamespaceIfLast(database));
+  RETURN_IF_ERROR(control_.DeleteDatabase(database, kStepTimeout));
   // Another operator may have deleted the user's other database meanwhile.
-  return KeepNamespaceIfLast(*database);
+  return KeepNamespaceIfLast(database);
 }
 
 }  // namespace slotmesh::admin

@@ -22,26 +22,24 @@ using slots::WholeDatabase;
 
 absl::Status Operations::MoveDatabase(const DatabaseName& name, const std::string& to) {
   const absl::StatusOr<ClusterView> view = SettledView();
-  const absl::StatusOr<WholeDatabase> database = FindDatabase(view, name);
-  if (!database.ok()) return database.status();
-  const absl::StatusOr<ShardId> target = FindReceivingShard(*view, to);
-  if (!target.ok()) return target.status();
-  const ShardInfo& source = *view->map->Owner(database->slot);
+  ASSIGN_OR_RETURN(const WholeDatabase database, FindDatabase(view, name));
+  ASSIGN_OR_RETURN(const ShardId target, FindReceivingShard(*view, to));
+  const ShardInfo& source = *view->map->Owner(database.slot);
   ProgressReport progress;
-  if (source.id != *target) {
-    if (auto status = CheckServing(*view, source); !status.ok()) return status;
-    const Move move = MoveOf({.slot = database->slot, .name = name}, source.id, *target);
+  if (source.id != target) {
+    RETURN_IF_ERROR(CheckServing(*view, source));
+    const Move move = MoveOf({.slot = database.slot, .name = name}, source.id, target);
     RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPlan({move}));
     if (environment_.rehearses) {
       environment_.Report(Phase::kWould, StrCat("move ", slots::Describe(name), " to ",
-                                                PrimaryAddress(*view->map, *target)));
+                                                PrimaryAddress(*view->map, target)));
     }
-    if (auto status = runner_.RunDatabaseMove(move, &progress); !status.ok()) return status;
-  } else if (auto status = CancelMoveOf(*view, *database); !status.ok()) {
+    RETURN_IF_ERROR(runner_.RunDatabaseMove(move, &progress));
+  } else if (auto status = CancelMoveOf(*view, database); !status.ok()) {
     return status;
   }
   progress.phase = Phase::kDone;
-  progress.text = StrCat(slots::Describe(name), " is on ", PrimaryAddress(*view->map, *target));
+  progress.text = StrCat(slots::Describe(name), " is on ", PrimaryAddress(*view->map, target));
   progress.finished = true;
   environment_.report(progress);
   return absl::OkStatus();
@@ -53,10 +51,9 @@ absl::Status Operations::CancelMoveOf(const ClusterView& view, const WholeDataba
   if (move == view.moves.end()) return absl::OkStatus();
   environment_.Report(Phase::kCancel,
                       StrCat("cancelling its move to ", PrimaryAddress(*view.map, move->to)));
-  if (auto status = control_.CancelMove(move->id, kStepTimeout); !status.ok()) return status;
-  const absl::StatusOr<ClusterView> now = control_.View();
-  if (!now.ok()) return now.status();
-  const ShardInfo* const owner = now->map->Owner(database.slot);
+  RETURN_IF_ERROR(control_.CancelMove(move->id, kStepTimeout));
+  ASSIGN_OR_RETURN(const ClusterView now, control_.View());
+  const ShardInfo* const owner = now.map->Owner(database.slot);
   if (owner != nullptr && owner->id == move->from) return absl::OkStatus();
   return absl::AbortedError("the move has ended meanwhile; run the command again");
 }

@@ -8,6 +8,7 @@
 
 #include "admin/load/totals.h"
 #include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
 
@@ -52,11 +53,10 @@ absl::StatusOr<std::vector<SlotLoads>> LoadPlanner::Measure(
   LoadQuestion question{remeasures ? AskedKind::kMeasureSlots : AskedKind::kSlots};
   absl::Time all_answered = environment_.now();
   for (;; environment_.sleep(4 * kPollEvery)) {
-    const absl::StatusOr<MemberAnswers> answers = control_.AskAboutLoad(question);
-    if (!answers.ok()) return answers.status();
+    ASSIGN_OR_RETURN(const MemberAnswers answers, control_.AskAboutLoad(question));
     if (environment_.cancelled()) return absl::CancelledError("the caller has gone");
     std::map<std::string, SlotLoads> by_node;
-    for (auto& answer : DecodeAnswers<SlotLoads>(*answers)) by_node.insert(std::move(answer));
+    for (auto& answer : DecodeAnswers<SlotLoads>(answers)) by_node.insert(std::move(answer));
     std::vector<SlotLoads> reports;
     std::optional<int> percent;
     for (const slots::ShardId& shard : shards) {
@@ -84,12 +84,11 @@ absl::StatusOr<std::vector<ShardCosts>> LoadPlanner::GatherCosts(const Request& 
   for (const slots::ShardInfo& shard : map_.data().shards) {
     if (!shard.primary.is_zero() && !request.skipped.contains(shard.id)) shards.push_back(shard.id);
   }
-  absl::StatusOr<std::vector<SlotLoads>> reports = Measure(shards, request.remeasures);
-  if (!reports.ok()) return reports.status();
-  AddOverhead(absl::MakeSpan(*reports));
+  ASSIGN_OR_RETURN(std::vector<SlotLoads> reports, Measure(shards, request.remeasures));
+  AddOverhead(absl::MakeSpan(reports));
   std::vector<ShardCosts> costs;
   for (size_t i = 0; i < shards.size(); ++i) {
-    SlotLoads& report = (*reports)[i];
+    SlotLoads& report = reports[i];
     const slots::SlotSet& owned = map_.FindShard(shards[i])->slots;
     if (request.goal.by == LoadMetric::kCpu && !owned.empty() && !report.samples_requests) {
       return absl::FailedPreconditionError(StrCat(
@@ -103,22 +102,20 @@ absl::StatusOr<std::vector<ShardCosts>> LoadPlanner::GatherCosts(const Request& 
 }
 
 absl::StatusOr<LoadPlan> LoadPlanner::Plan(const Request& request) {
-  if (auto status = CheckWeights(map_, request.weights, request.skipped); !status.ok())
-    return status;
+  RETURN_IF_ERROR(CheckWeights(map_, request.weights, request.skipped));
   if (map_.assigned_slots() < slots::kSlotCount) {
     return absl::FailedPreconditionError(
         "some slots have no owner. slotmesh rebalance without --by assigns them");
   }
   if (!view_.moves.empty() || !view_.open_slots.empty())
     return absl::FailedPreconditionError("slots are moving. Wait until they have arrived");
-  const absl::StatusOr<std::vector<ShardCosts>> costs = GatherCosts(request);
-  if (!costs.ok()) return costs.status();
-  LoadPlan plan = PlanByLoad(*costs, request.goal);
+  ASSIGN_OR_RETURN(const std::vector<ShardCosts> costs, GatherCosts(request));
+  LoadPlan plan = PlanByLoad(costs, request.goal);
   const DownShards emptied = EmptiedShards(request.weights);
   const bool idle = std::ranges::max(plan.shards, {}, &ShardBalance::before).before < kIdleNanos;
   if (request.goal.by == LoadMetric::kCpu && idle && emptied.empty()) {
     environment_.Report(Phase::kSkip, "the cluster is nearly idle, so its CPU time says nothing");
-    plan = PlanByLoad(*costs, {.by = LoadMetric::kCpu, .threshold_percent = HUGE_VAL});
+    plan = PlanByLoad(costs, {.by = LoadMetric::kCpu, .threshold_percent = HUGE_VAL});
   }
   for (const ShardBalance& shard : plan.shards) {
     if (shard.slots_after == 0 || !emptied.contains(shard.shard)) continue;
@@ -134,13 +131,13 @@ absl::StatusOr<LoadPlan> LoadPlanner::Plan(const Request& request) {
 }
 
 absl::StatusOr<Plan> LoadPlanner::PlanAndReport(const LoadGoal& goal, const ShardWeights& weights) {
-  const absl::StatusOr<LoadPlan> plan =
-      Plan({goal, weights, SkipUnfitShards(view_, environment_, EmptiedShards(weights))});
-  if (!plan.ok()) return plan.status();
+  ASSIGN_OR_RETURN(
+      const LoadPlan plan,
+      Plan({goal, weights, SkipUnfitShards(view_, environment_, EmptiedShards(weights))}));
   environment_.report({.phase = Phase::kBalance,
-                       .balances = plan->shards,
-                       .obstacles = Obstacles(*plan, goal.by, /*with_keys=*/true)});
-  return plan->moves;
+                       .balances = plan.shards,
+                       .obstacles = Obstacles(plan, goal.by, /*with_keys=*/true)});
+  return plan.moves;
 }
 
 std::string LoadPlanner::NameOfSlot(slots::Slot slot) const {

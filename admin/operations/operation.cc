@@ -86,18 +86,16 @@ absl::StatusOr<slots::NodeInfo> FindMember(const slots::SlotMap& map, const std:
                        .port = node.port,
                        .tls_port = node.tls_port});
   }
-  const absl::StatusOr<size_t> index = FindNamed(members, name);
-  if (!index.ok()) return index.status();
-  return map.data().nodes[*index];
+  ASSIGN_OR_RETURN(const size_t index, FindNamed(members, name));
+  return map.data().nodes[index];
 }
 
 absl::StatusOr<slots::ShardId> FindShard(const slots::SlotMap& map, const std::string& name) {
-  const absl::StatusOr<slots::NodeInfo> node = FindMember(map, name);
-  if (!node.ok()) return node.status();
-  const slots::ShardInfo* const shard = map.FindShard(node->shard);
+  ASSIGN_OR_RETURN(const slots::NodeInfo node, FindMember(map, name));
+  const slots::ShardInfo* const shard = map.FindShard(node.shard);
   if (shard == nullptr) {
     return absl::FailedPreconditionError(
-        StrCat(AddressOf(*node), " holds no shard: it can own no slots"));
+        StrCat(AddressOf(node), " holds no shard: it can own no slots"));
   }
   return shard->id;
 }
@@ -105,7 +103,7 @@ absl::StatusOr<slots::ShardId> FindShard(const slots::SlotMap& map, const std::s
 absl::StatusOr<slots::ShardId> FindServingShard(const ClusterView& view, const std::string& name) {
   absl::StatusOr<slots::ShardId> id = FindShard(*view.map, name);
   if (!id.ok()) return id;
-  if (auto status = CheckServing(view, *view.map->FindShard(*id)); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckServing(view, *view.map->FindShard(*id)));
   return id;
 }
 
@@ -126,9 +124,8 @@ absl::StatusOr<slots::WholeDatabase> FindDatabase(const absl::StatusOr<ClusterVi
 absl::StatusOr<ShardWeights> FindWeights(const slots::SlotMap& map, const NamedWeights& weights) {
   ShardWeights by_shard;
   for (const auto& [name, weight] : weights) {
-    const absl::StatusOr<slots::ShardId> shard = FindShard(map, name);
-    if (!shard.ok()) return shard.status();
-    by_shard[*shard] = weight;
+    ASSIGN_OR_RETURN(const slots::ShardId shard, FindShard(map, name));
+    by_shard[shard] = weight;
   }
   return by_shard;
 }

@@ -70,7 +70,7 @@ absl::StatusOr<int> PlanRunner::RunAssignments(const Plan& plan) {
   environment_.Report(Phase::kAssign,
                       StrCat("assigning ", all.count(), " slots that have no owner to ",
                              assignments.size(), assignments.size() == 1 ? " shard" : " shards"));
-  if (auto status = control_.AssignSlots(assignments, kStepTimeout); !status.ok()) return status;
+  RETURN_IF_ERROR(control_.AssignSlots(assignments, kStepTimeout));
   return all.count();
 }
 
@@ -124,12 +124,11 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
     return absl::OkStatus();
   }
   const uint64_t evicted_before = EvictionGuard(control_, environment_).CountEvictions(plan);
-  const absl::StatusOr<int> assigned = RunAssignments(plan);
-  if (!assigned.ok()) return assigned.status();
-  if (environment_.rehearses && total + CountDatabases(plan) > *assigned)
+  ASSIGN_OR_RETURN(const int assigned, RunAssignments(plan));
+  if (environment_.rehearses && total + CountDatabases(plan) > assigned)
     environment_.Report(Phase::kWould,
-                        "move " + slots::DescribeOwned(total - *assigned, CountDatabases(plan)));
-  ProgressReport progress{.slots_done = *assigned, .slots_total = total};
+                        "move " + slots::DescribeOwned(total - assigned, CountDatabases(plan)));
+  ProgressReport progress{.slots_done = assigned, .slots_total = total};
   // Databases go first. A primary that lost its last hash slot before its database arrived would
   // become a replica (cluster-allow-replica-migration).
   for (const Move& move : plan) {
@@ -170,14 +169,13 @@ absl::Status PlanRunner::RunPlan(const Plan& plan, bool dry_run) {
 }
 
 absl::Status PlanRunner::RunDatabaseMove(const Move& move, ProgressReport* progress) {
-  const absl::StatusOr<ClusterView> view = control_.View();
-  if (!view.ok()) return view.status();
+  ASSIGN_OR_RETURN(const ClusterView view, control_.View());
   progress->phase = Phase::kDatabase;
   progress->text =
       StrCat("moving ", slots::Describe(*move.database), " from ",
-             PrimaryAddress(*view->map, move.from), " to ", PrimaryAddress(*view->map, move.to));
+             PrimaryAddress(*view.map, move.from), " to ", PrimaryAddress(*view.map, move.to));
   environment_.report(*progress);
-  if (auto status = RunMove(move, progress); !status.ok()) return status;
+  RETURN_IF_ERROR(RunMove(move, progress));
   ++progress->databases_done;
   return absl::OkStatus();
 }
@@ -196,7 +194,7 @@ absl::Status PlanRunner::RunMove(const Move& move, ProgressReport* progress) {
   const slots::ShardInfo* const from = view.ok() ? view->map->FindShard(move.from) : nullptr;
   const slots::NodeId source = from == nullptr ? slots::NodeId() : from->primary;
   const ProgressReport before = *progress;
-  if (auto status = WaitForMove(*id, move, progress); !status.ok()) return status;
+  RETURN_IF_ERROR(WaitForMove(*id, move, progress));
   // Reports lag behind, and a short move ends before its first one. The source has exact totals.
   if (const absl::StatusOr<MoveTotals> totals = control_.TotalsOf(*id, source); totals.ok()) {
     progress->keys = before.keys + totals->keys;

@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "slots/base/status_macros.h"
+
 namespace slotmesh::admin {
 namespace {
 
@@ -208,7 +210,7 @@ Move MoveOf(const SizedDatabase& database, const ShardId& from, const ShardId& t
 absl::StatusOr<Plan> PlanRebalanceByBytes(const slots::SlotMap& map, const ClusterLoad& load,
                                           const Weights& weights, double threshold_percent,
                                           const RebalanceScope& scope) {
-  if (auto status = CheckWeights(map, weights, scope.down); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckWeights(map, weights, scope.down));
   Packing packing(load);
   std::vector<double> bin_weights;
   for (Packing::Bin& bin : packing.bins()) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/threads/in_parallel.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -13,10 +14,9 @@ constexpr size_t kShardsListedAtOnce = 16;  // S3 sends the pages of one listing
 
 // Without their manifests.
 absl::StatusOr<std::vector<FullBackup>> ListFullBackups(Repository& repository) {
-  const auto names = repository.List(kFullFolder);
-  if (!names.ok()) return names.status();
+  ASSIGN_OR_RETURN(const auto names, repository.List(kFullFolder));
   std::vector<FullBackup> fulls;
-  for (const std::string& name : *names) {
+  for (const std::string& name : names) {
     if (const auto ms = TimeOfName(name)) fulls.push_back({StrCat(kFullFolder, "/", name), *ms});
   }
   std::ranges::sort(fulls, {}, &FullBackup::started_ms);
@@ -36,13 +36,11 @@ absl::Status ReadFullManifest(Repository& repository, FullBackup* full) {
 absl::StatusOr<ShardLog> ReadShardLog(const Repository& shared, const std::string& shard,
                                       bool with_discarded) {
   constexpr int kListingsMax = 3;
-  absl::StatusOr<Repository> repository = shared.Reopen();
-  if (!repository.ok()) return repository.status();
+  ASSIGN_OR_RETURN(Repository repository, shared.Reopen());
   std::vector<ShardLog::Hole> earlier_holes;
   for (int listings = 1;; ++listings) {
-    absl::StatusOr<ShardObjects> objects = ReadShardObjects(*repository, shard);
-    if (!objects.ok()) return objects.status();
-    ShardLog log(*std::move(objects), with_discarded);
+    ASSIGN_OR_RETURN(ShardObjects objects, ReadShardObjects(repository, shard));
+    ShardLog log(std::move(objects), with_discarded);
     std::vector<ShardLog::Hole> holes = log.Holes();
     if (holes.empty() || holes == earlier_holes || listings == kListingsMax) return log;
     earlier_holes = std::move(holes);
@@ -76,9 +74,8 @@ std::string ManifestName(const std::string& folder_of_full_backup) {
 }
 
 absl::Status CheckFullBackupIsFound(Repository& repository, const std::string& folder) {
-  const absl::StatusOr<std::vector<FullBackup>> fulls = ListFullBackups(repository);
-  if (!fulls.ok()) return fulls.status();
-  if (std::ranges::count(*fulls, folder, &FullBackup::folder) == 0)
+  ASSIGN_OR_RETURN(const std::vector<FullBackup> fulls, ListFullBackups(repository));
+  if (std::ranges::count(fulls, folder, &FullBackup::folder) == 0)
     return absl::FailedPreconditionError(StrCat("the listing of the repository lacks ",
                                                 repository.Locate(folder),
                                                 ", so no restore would find it"));
@@ -91,7 +88,7 @@ absl::StatusOr<Contents> ReadContents(Repository& repository, bool with_discarde
   if (!shards.ok()) return shards.status();
   Contents contents{.fulls = *std::move(fulls)};
   for (FullBackup& full : contents.fulls) {
-    if (absl::Status read = ReadFullManifest(repository, &full); !read.ok()) return read;
+    RETURN_IF_ERROR(ReadFullManifest(repository, &full));
   }
   std::erase_if(*shards, [](const std::string& name) { return !IsShardName(name); });
   std::vector<absl::StatusOr<ShardLog>> logs(shards->size());
@@ -115,7 +112,7 @@ absl::StatusOr<std::vector<std::string>> ReadClusterIds(Repository& repository) 
   if (!shards->empty() && std::ranges::count(*shards, kStandaloneShard) == 0)
     ids.push_back(repository.Get(kSourceObject).value_or(""));
   for (auto full = fulls->rbegin(); full != fulls->rend(); ++full) {
-    if (absl::Status read = ReadFullManifest(repository, &*full); !read.ok()) return read;
+    RETURN_IF_ERROR(ReadFullManifest(repository, &*full));
     ids.push_back(full->cluster_id());
     if (full->manifest.has_value()) break;
   }
@@ -126,10 +123,9 @@ absl::StatusOr<std::vector<std::string>> ReadClusterIds(Repository& repository) 
 std::string ClusterRecordName(int64_t ms) { return StrCat(kConfigFolder, "/", ms); }
 
 absl::StatusOr<std::vector<int64_t>> ListClusterRecords(Repository& repository) {
-  const auto names = repository.List(kConfigFolder);
-  if (!names.ok()) return names.status();
+  ASSIGN_OR_RETURN(const auto names, repository.List(kConfigFolder));
   std::vector<int64_t> times;
-  for (const std::string& name : *names) {
+  for (const std::string& name : names) {
     if (const auto ms = TimeOfName(name)) times.push_back(*ms);
   }
   std::ranges::sort(times);
@@ -137,21 +133,19 @@ absl::StatusOr<std::vector<int64_t>> ListClusterRecords(Repository& repository) 
 }
 
 absl::StatusOr<int64_t> FindClusterRecord(Repository& repository, int64_t ms) {
-  const absl::StatusOr<std::vector<int64_t>> times = ListClusterRecords(repository);
-  if (!times.ok()) return times.status();
-  if (times->empty()) {
+  ASSIGN_OR_RETURN(const std::vector<int64_t> times, ListClusterRecords(repository));
+  if (times.empty()) {
     return absl::NotFoundError(StrCat(repository.Locate(kConfigFolder),
                                       " is missing, so no users and settings can be restored"));
   }
   // The first record may be slightly later than the first restorable moment.
-  const auto later = std::ranges::upper_bound(*times, ms);
-  return *(later == times->begin() ? later : std::prev(later));
+  const auto later = std::ranges::upper_bound(times, ms);
+  return *(later == times.begin() ? later : std::prev(later));
 }
 
 absl::StatusOr<ClusterRecord> ReadClusterRecord(Repository& repository, int64_t ms) {
-  const absl::StatusOr<int64_t> time = FindClusterRecord(repository, ms);
-  if (!time.ok()) return time.status();
-  return ReadRecord<ClusterRecord>(repository, ClusterRecordName(*time));
+  ASSIGN_OR_RETURN(const int64_t time, FindClusterRecord(repository, ms));
+  return ReadRecord<ClusterRecord>(repository, ClusterRecordName(time));
 }
 
 }  // namespace slotmesh::backup

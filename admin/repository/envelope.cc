@@ -8,6 +8,7 @@
 #include "absl/strings/strip.h"
 #include "admin/repository/compression.h"
 #include "admin/store/crypto.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -122,7 +123,7 @@ absl::StatusOr<std::string> Envelope::Open(std::string_view name, std::string ob
   }
   if (RepositoryOf(bytes) != repository_id)
     return absl::DataLossError("belongs to another repository");
-  if (absl::Status fits = CheckKey(bytes, key); !fits.ok()) return fits;
+  RETURN_IF_ERROR(CheckKey(bytes, key));
   const size_t size = bytes.size() - head - tail;
   const std::string associated = Associated(bytes.substr(0, head), name);
   const std::string_view trailer = bytes.substr(head + size);

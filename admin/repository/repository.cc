@@ -5,6 +5,7 @@
 
 #include "admin/repository/names.h"
 #include "admin/store/open_store.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/base/text_file.h"
 
@@ -41,9 +42,8 @@ namespace {
 // An S3 endpoint that names the bucket too stores and returns objects, but lists none. Backups
 // would then be written that no restore finds. REQUIRES: the repository has its first object.
 absl::StatusOr<Repository> IfListed(Repository repository) {
-  const absl::StatusOr<std::vector<std::string>> names = repository.List("");
-  if (!names.ok()) return names.status();
-  if (std::ranges::count(*names, kRepositoryObject) > 0) return repository;
+  ASSIGN_OR_RETURN(const std::vector<std::string> names, repository.List(""));
+  if (std::ranges::count(names, kRepositoryObject) > 0) return repository;
   return absl::FailedPreconditionError(
       StrCat(repository.Locate(kRepositoryObject),
              " exists, but the listing of its folder lacks it, so no restore would find a backup. "
@@ -55,18 +55,16 @@ absl::StatusOr<Repository> IfListed(Repository repository) {
 absl::StatusOr<Repository> Repository::Open(const RepositoryOptions& options,
                                             const StoreEnvironment& environment,
                                             const std::string& new_id) {
-  const auto key = ReadKey(options.key_file);
-  if (!key.ok()) return key.status();
-  return OpenIn([store = options.store, environment] { return OpenStore(store, environment); },
-                *key, new_id);
+  ASSIGN_OR_RETURN(const auto key, ReadKey(options.key_file));
+  return OpenIn([store = options.store, environment] { return OpenStore(store, environment); }, key,
+                new_id);
 }
 
 absl::StatusOr<Repository> Repository::OpenIn(StoreOpener open_store,
                                               const std::optional<EncryptionKey>& key,
                                               const std::string& new_id) {
-  absl::StatusOr<std::unique_ptr<ObjectStore>> store = open_store();
-  if (!store.ok()) return store.status();
-  Repository repository(std::move(open_store), *std::move(store), {new_id, key});
+  ASSIGN_OR_RETURN(std::unique_ptr<ObjectStore> store, open_store());
+  Repository repository(std::move(open_store), std::move(store), {new_id, key});
   const absl::Status head = repository.AdoptIdOf(kRepositoryObject);
   if (head.ok()) return IfListed(std::move(repository));
   // A flipped bit may also look like another key or format.
@@ -77,22 +75,20 @@ absl::StatusOr<Repository> Repository::OpenIn(StoreOpener open_store,
   if (empty && new_id.empty()) return other;
   if (new_id.empty()) return repository;
   if (absl::IsFailedPrecondition(head)) return head;  // A later release may have written it.
-  if (absl::Status written = repository.Put(kRepositoryObject, ""); !written.ok()) return written;
+  RETURN_IF_ERROR(repository.Put(kRepositoryObject, ""));
   return IfListed(std::move(repository));
 }
 
 absl::StatusOr<Repository> Repository::Reopen() const {
-  absl::StatusOr<std::unique_ptr<ObjectStore>> store = open_store_();
-  if (!store.ok()) return store.status();
-  return Repository(open_store_, *std::move(store), envelope_);
+  ASSIGN_OR_RETURN(std::unique_ptr<ObjectStore> store, open_store_());
+  return Repository(open_store_, std::move(store), envelope_);
 }
 
 absl::Status Repository::AdoptIdOf(const std::string& name) {
-  absl::StatusOr<std::string> object = store_->Get(name);
-  if (!object.ok()) return object.status();
-  Envelope envelope{std::string(Envelope::RepositoryOf(*object))};
-  if (envelope_.key.has_value()) envelope.key = envelope_.key->VariantFor(*object);
-  const absl::Status fits = envelope.Open(name, *std::move(object)).status();
+  ASSIGN_OR_RETURN(std::string object, store_->Get(name));
+  Envelope envelope{std::string(Envelope::RepositoryOf(object))};
+  if (envelope_.key.has_value()) envelope.key = envelope_.key->VariantFor(object);
+  const absl::Status fits = envelope.Open(name, std::move(object)).status();
   if (!fits.ok()) return {fits.code(), StrCat(Locate(name), " ", fits.message())};
   envelope_ = std::move(envelope);
   return absl::OkStatus();
@@ -101,16 +97,14 @@ absl::Status Repository::AdoptIdOf(const std::string& name) {
 absl::Status Repository::AdoptIdOfAnyObject() {
   constexpr int kFaultsMax = 8;
   if (AdoptIdOf(kSourceObject).ok()) return absl::OkStatus();
-  const auto folders = ObjectFolders(*store_);
-  if (!folders.ok()) return folders.status();
+  ASSIGN_OR_RETURN(const auto folders, ObjectFolders(*store_));
   absl::Status status = absl::NotFoundError(Locate("") + " has no backup");
   int faults = 0;
-  for (const std::string& folder : *folders) {
-    const auto names = List(folder);
-    if (!names.ok()) return names.status();
+  for (const std::string& folder : folders) {
+    ASSIGN_OR_RETURN(const auto names, List(folder));
     const auto name = std::ranges::find_if(
-        *names, [](const std::string& one) { return TimeOfName(one).has_value(); });
-    if (name == names->end()) continue;
+        names, [](const std::string& one) { return TimeOfName(one).has_value(); });
+    if (name == names.end()) continue;
     absl::Status adopted = AdoptIdOf(StrCat(folder, "/", *name));
     if (absl::IsNotFound(adopted)) continue;
     if (!absl::IsDataLoss(adopted) || ++faults == kFaultsMax) return adopted;

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -234,8 +235,7 @@ absl::StatusOr<RestorePlan> PlanRestore(absl::Span<const ShardLog> logs, int64_t
       if (source.has_overlay && Lists(overlay.cut.state->importing, slot)) overlay.slots.Add(slot);
     }
   }
-  if (absl::Status added = AddDisplaced(displaced, slack_ms, &plan.parts); !added.ok())
-    return added;
+  RETURN_IF_ERROR(AddDisplaced(displaced, slack_ms, &plan.parts));
   plan.parts.insert(plan.parts.end(), overlays.begin(), overlays.end());
   std::erase_if(plan.parts, [](const Part& part) { return part.slots.empty(); });
   return plan;

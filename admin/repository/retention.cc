@@ -7,15 +7,15 @@
 
 #include "admin/repository/contents.h"
 #include "admin/repository/shard_log.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
 namespace {
 
 absl::StatusOr<ShardLog> ReadOutline(Repository& repository, const std::string& shard) {
-  absl::StatusOr<ShardObjects> objects = ReadShardOutline(repository, shard);
-  if (!objects.ok()) return objects.status();
-  return ShardLog(*std::move(objects));
+  ASSIGN_OR_RETURN(ShardObjects objects, ReadShardOutline(repository, shard));
+  return ShardLog(std::move(objects));
 }
 
 absl::Status AddExpiredOfShard(Repository& repository, const ShardLog& log, int64_t horizon_ms,
@@ -31,10 +31,9 @@ absl::Status AddExpiredOfShard(Repository& repository, const ShardLog& log, int6
   };
   const ShardFolders folders(log.shard());
   for (const std::string& folder : {folders.bases, folders.pieces, folders.log, folders.states}) {
-    const auto names = repository.List(folder);
-    if (!names.ok()) return names.status();
+    ASSIGN_OR_RETURN(const auto names, repository.List(folder));
     std::vector<std::pair<Position, std::string>> oldest_first;
-    for (const std::string& name : *names) {
+    for (const std::string& name : names) {
       const std::optional<Position> end = EndOfObject(name);
       if (end.has_value() && has_expired(*end)) oldest_first.emplace_back(*end, name);
     }
@@ -75,17 +74,16 @@ int64_t LongestRecentKeep(const ShardLog& log) {
 }  // namespace
 
 absl::StatusOr<Expired> FindExpired(Repository& repository, const Retention& retention) {
-  const absl::StatusOr<ShardLog> log = ReadOutline(repository, retention.shard);
-  if (!log.ok()) return log.status();
+  ASSIGN_OR_RETURN(const ShardLog log, ReadOutline(repository, retention.shard));
   std::vector<std::string> expired;
   const std::optional<int64_t> horizon_ms =
-      log->MomentBefore(retention.keep_ms + retention.margin_ms);
+      log.MomentBefore(retention.keep_ms + retention.margin_ms);
   if (!horizon_ms.has_value()) return Expired();
-  absl::Status added = AddExpiredOfShard(repository, *log, *horizon_ms, &expired);
+  absl::Status added = AddExpiredOfShard(repository, log, *horizon_ms, &expired);
   if (added.ok() && !retention.all_shards.empty())
     added = AddExpiredOfCluster(repository, retention.all_shards, *horizon_ms, &expired);
   if (!added.ok()) return added;
-  const int64_t earlier_ms = retention.confirmed || expired.empty() ? 0 : LongestRecentKeep(*log);
+  const int64_t earlier_ms = retention.confirmed || expired.empty() ? 0 : LongestRecentKeep(log);
   return earlier_ms > retention.keep_ms ? Expired{{}, earlier_ms} : Expired{std::move(expired)};
 }
 

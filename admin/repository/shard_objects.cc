@@ -60,14 +60,13 @@ bool ShardReader::NoteFault(const absl::Status& error, const std::string& user) 
 }
 
 absl::Status ShardReader::AddBase(const BaseName& name, const Names& sorted_pieces) {
-  auto manifest = Get<BaseManifest>(StrCat(folders_.bases, "/", name.Name()));
-  if (!manifest.ok()) return manifest.status();
-  for (uint64_t i = 0; i < manifest->file.pieces; ++i) {
-    const std::string piece = PieceName(manifest->file, i);
+  ASSIGN_OR_RETURN(auto manifest, Get<BaseManifest>(StrCat(folders_.bases, "/", name.Name())));
+  for (uint64_t i = 0; i < manifest.file.pieces; ++i) {
+    const std::string piece = PieceName(manifest.file, i);
     if (!std::ranges::binary_search(sorted_pieces, piece.substr(piece.rfind('/') + 1)))
       return Missing(piece);
   }
-  objects_.bases.push_back({name, *std::move(manifest)});
+  objects_.bases.push_back({name, std::move(manifest)});
   return absl::OkStatus();
 }
 
@@ -77,9 +76,8 @@ absl::Status ShardReader::AddStates(const Segment& segment, const Names& sorted_
   if (!std::ranges::binary_search(sorted_states, segment.Name())) return Missing(name);
   const bool is_first = objects_.states.empty() || objects_.states.back().run != segment.run;
   if (wanted == StatesToRead::kFirstOfEachRun && !is_first) return absl::OkStatus();
-  auto changes = Get<std::vector<StateChange>>(name);
-  if (!changes.ok()) return changes.status();
-  objects_.states.push_back({segment.run, *std::move(changes)});
+  ASSIGN_OR_RETURN(auto changes, Get<std::vector<StateChange>>(name));
+  objects_.states.push_back({segment.run, std::move(changes)});
   return absl::OkStatus();
 }
 
@@ -129,11 +127,11 @@ absl::StatusOr<ShardObjects> ReadShardObjects(Repository& repository, const std:
 }
 
 absl::StatusOr<ShardObjects> ReadShardOutline(Repository& repository, const std::string& shard) {
-  if (absl::Status same = repository.CheckIdentity(); !same.ok()) return same;
+  RETURN_IF_ERROR(repository.CheckIdentity());
   absl::StatusOr<ShardObjects> objects =
       ShardReader(repository, shard).Read(StatesToRead::kFirstOfEachRun);
   if (!objects.ok()) return objects;
-  if (absl::Status same = repository.CheckIdentity(); !same.ok()) return same;
+  RETURN_IF_ERROR(repository.CheckIdentity());
   return objects;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -33,7 +34,7 @@ absl::Status ReadPieces(Repository& repository, const StoredFile& file,
     if (absl::IsNotFound(content.status())) return absl::DataLossError(content.status().message());
     if (!content.ok()) return content.status();
     bytes += content->size();
-    if (absl::Status taken = take(*content); !taken.ok()) return taken;
+    RETURN_IF_ERROR(take(*content));
   }
   if (bytes == file.bytes) return absl::OkStatus();
   return absl::DataLossError(StrCat("the pieces of ", repository.Locate(file.name), " have ", bytes,

@@ -7,6 +7,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
 #include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -78,10 +79,9 @@ std::string DurationText(int64_t seconds) {
 absl::StatusOr<int64_t> ParseMoment(std::string_view text, absl::Time now) {
   const std::string lower = Normalized(text);
   if (absl::string_view before = lower; absl::ConsumeSuffix(&before, "ago")) {
-    const auto ago =
-        SumOfUnits(ToStd(absl::StripTrailingAsciiWhitespace(before)), /*only_exact=*/true);
-    if (!ago.ok()) return ago.status();
-    return absl::ToUnixMillis(now - *ago);
+    ASSIGN_OR_RETURN(const auto ago, SumOfUnits(ToStd(absl::StripTrailingAsciiWhitespace(before)),
+                                                /*only_exact=*/true));
+    return absl::ToUnixMillis(now - ago);
   }
   // `date --rfc-3339` puts a space behind the day, and `date -Ins` a comma before the fraction.
   const std::string upper =

@@ -27,10 +27,9 @@ template <typename Reply>
 absl::StatusOr<Reply> Ask(bus::Authenticator& auth, const slots::NodeInfo& member,
                           const AdminClient::Message& request, slots::BootId* boot = nullptr,
                           absl::Duration timeout = kPeerCallTimeout) {
-  const auto client = Dial(auth, member.ip, member.bus_port, timeout);
-  if (!client.ok()) return client.status();
-  ASSIGN_OR_RETURN(Reply reply, (*client)->Call<Reply>(request));
-  const bus::Sender answerer = (*client)->answerer();
+  ASSIGN_OR_RETURN(const auto client, Dial(auth, member.ip, member.bus_port, timeout));
+  ASSIGN_OR_RETURN(Reply reply, client->Call<Reply>(request));
+  const bus::Sender answerer = client->answerer();
   if (answerer.node != member.id)
     return absl::UnavailableError("another node has taken the address of " + member.id.ToHex());
   if (boot != nullptr) *boot = answerer.boot;
@@ -49,19 +48,19 @@ OwnCopy CopyIn(const wire::HoldingsReply::Copy& copy) {
 
 absl::StatusOr<Holdings> AskHoldings(bus::Authenticator& auth, const slots::NodeInfo& member) {
   slots::BootId boot = 0;
-  const auto reply = Ask<wire::HoldingsReply>(auth, member, wire::HoldingsRequest(), &boot);
-  if (!reply.ok()) return reply.status();
-  const auto unowned = slots::SlotSet::Parse(reply->unowned_slots());
-  const auto stranded = slots::SlotSet::Parse(reply->stranded_slots());
+  ASSIGN_OR_RETURN(const auto reply,
+                   Ask<wire::HoldingsReply>(auth, member, wire::HoldingsRequest(), &boot));
+  const auto unowned = slots::SlotSet::Parse(reply.unowned_slots());
+  const auto stranded = slots::SlotSet::Parse(reply.stranded_slots());
   if (!unowned.has_value() || !stranded.has_value())
     return absl::DataLossError("its answer names invalid slots");
-  return Holdings{.keys = reply->keys(),
-                  .lost_on_restart = reply->lost_on_restart(),
+  return Holdings{.keys = reply.keys(),
+                  .lost_on_restart = reply.lost_on_restart(),
                   .unowned_slots = *unowned,
-                  .backup_pending = reply->backup_pending(),
+                  .backup_pending = reply.backup_pending(),
                   .stranded_slots = *stranded,
                   .boot = boot,
-                  .copy = reply->has_copy() ? std::optional(CopyIn(reply->copy())) : std::nullopt};
+                  .copy = reply.has_copy() ? std::optional(CopyIn(reply.copy())) : std::nullopt};
 }
 
 absl::Status AskToDiscardFormerCopy(bus::Authenticator& auth, const slots::NodeInfo& member) {
@@ -87,17 +86,16 @@ std::vector<RunningChange> AskRunningChanges(bus::Authenticator& auth, const Clu
 }
 
 absl::StatusOr<DataSizes> AskSizes(bus::Authenticator& auth, const slots::NodeInfo& member) {
-  const auto reply = Ask<wire::SizesReply>(auth, member, wire::SizesRequest());
-  if (!reply.ok()) return reply.status();
-  DataSizes sizes{.hash_slot_bytes = reply->hash_slot_bytes(),
-                  .hash_slot_keys = reply->hash_slot_keys(),
-                  .hash_slot_expiring_keys = reply->hash_slot_expiring_keys(),
-                  .counted_bytes = reply->counted_bytes(),
-                  .backlog_room_bytes = reply->backlog_room_bytes(),
-                  .limit = {reply->limit().maxmemory(), reply->limit().policy()},
-                  .own_limit = {reply->own_limit().maxmemory(), reply->own_limit().policy()},
-                  .evicted_keys = reply->evicted_keys()};
-  for (const wire::DatabaseSize& database : reply->databases()) {
+  ASSIGN_OR_RETURN(const auto reply, Ask<wire::SizesReply>(auth, member, wire::SizesRequest()));
+  DataSizes sizes{.hash_slot_bytes = reply.hash_slot_bytes(),
+                  .hash_slot_keys = reply.hash_slot_keys(),
+                  .hash_slot_expiring_keys = reply.hash_slot_expiring_keys(),
+                  .counted_bytes = reply.counted_bytes(),
+                  .backlog_room_bytes = reply.backlog_room_bytes(),
+                  .limit = {reply.limit().maxmemory(), reply.limit().policy()},
+                  .own_limit = {reply.own_limit().maxmemory(), reply.own_limit().policy()},
+                  .evicted_keys = reply.evicted_keys()};
+  for (const wire::DatabaseSize& database : reply.databases()) {
     if (!slots::IsWholeSlot(static_cast<int>(database.slot()))) {
       return absl::DataLossError("its answer names invalid slots");
     }
@@ -111,27 +109,24 @@ absl::StatusOr<MoveTotals> AskMoveTotals(bus::Authenticator& auth, const slots::
                                          const std::string& id) {
   wire::MoveTotalsRequest request;
   request.set_id(id);
-  const auto reply = Ask<wire::MoveTotalsReply>(auth, member, request);
-  if (!reply.ok()) return reply.status();
-  return MoveTotals{reply->keys(), reply->bytes()};
+  ASSIGN_OR_RETURN(const auto reply, Ask<wire::MoveTotalsReply>(auth, member, request));
+  return MoveTotals{reply.keys(), reply.bytes()};
 }
 
 absl::StatusOr<Standing> AskStanding(bus::Authenticator& auth, const std::string& ip,
                                      uint16_t bus_port) {
-  const auto client = Dial(auth, ip, bus_port, kSurveyTimeout);
-  if (!client.ok()) return client.status();
-  const auto reply = (*client)->Call<wire::StandingReply>(wire::StandingRequest());
-  if (!reply.ok()) return reply.status();
-  const std::optional<slots::LogId> log = slots::LogId::FromHex(reply->log());
-  if (!log.has_value() || reply->history() > static_cast<uint32_t>(History::kFormed)) {
+  ASSIGN_OR_RETURN(const auto client, Dial(auth, ip, bus_port, kSurveyTimeout));
+  ASSIGN_OR_RETURN(const auto reply, client->Call<wire::StandingReply>(wire::StandingRequest()));
+  const std::optional<slots::LogId> log = slots::LogId::FromHex(reply.log());
+  if (!log.has_value() || reply.history() > static_cast<uint32_t>(History::kFormed)) {
     return absl::DataLossError("its answer is malformed");
   }
-  return Standing{.hostname = reply->hostname(),
-                  .history = static_cast<History>(reply->history()),
+  return Standing{.hostname = reply.hostname(),
+                  .history = static_cast<History>(reply.history()),
                   .log = *log,
-                  .decides = reply->decides(),
-                  .arbiter = reply->arbiter(),
-                  .primaries_heard_within = absl::Milliseconds(reply->primaries_heard_within_ms())};
+                  .decides = reply.decides(),
+                  .arbiter = reply.arbiter(),
+                  .primaries_heard_within = absl::Milliseconds(reply.primaries_heard_within_ms())};
 }
 
 absl::StatusOr<bool> AskHasOnlySharedPassword(bus::Authenticator& auth, const std::string& ip,

@@ -13,6 +13,7 @@
 #include "admin/session/connect.h"
 #include "admin/view/member_name.h"
 #include "slots/base/host_port.h"
+#include "slots/base/status_macros.h"
 #include "slots/ids.h"
 
 namespace slotmesh::admin {
@@ -97,7 +98,7 @@ absl::StatusOr<ConnectOptions> FindRoute(const HostPort& node, bool replies, Con
     }
     brief.bus = ToText({node.host, environment.port_to_dial(static_cast<uint16_t>(port))});
   }
-  if (absl::Status found = CheckIsBusOf(node, brief, environment); !found.ok()) return found;
+  RETURN_IF_ERROR(CheckIsBusOf(node, brief, environment));
   return brief;
 }
 

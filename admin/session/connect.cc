@@ -167,12 +167,10 @@ std::vector<Candidate> AddressesIn(const std::string& list) {
 
 absl::StatusOr<Candidate> LookUp(const wire::ClusterStatus& status, const std::string& name,
                                  const ConnectOptions& options, const CliEnvironment& environment) {
-  const auto found = FindMember(status, name, environment.resolve);
-  if (!found.ok()) return found.status();
-  const wire::Node& node = **found;
-  const absl::StatusOr<HostPort> address = ClientAddressOf(node, name, options);
-  if (!address.ok()) return address.status();
-  return Candidate{.address = *address, .id = node.id()};
+  ASSIGN_OR_RETURN(const auto found, FindMember(status, name, environment.resolve));
+  const wire::Node& node = *found;
+  ASSIGN_OR_RETURN(const HostPort address, ClientAddressOf(node, name, options));
+  return Candidate{.address = address, .id = node.id()};
 }
 
 // Returns the status in which the `name` from --node is looked up. The member that supplies it is
@@ -216,13 +214,11 @@ absl::StatusOr<HostPort> ChooseNode(const ConnectOptions& options,
       continue;
     }
     if (!status) {
-      auto fetched = StatusForLookUp(name, options, environment);
-      if (!fetched.ok()) return fetched.status();
-      status = *std::move(fetched);
+      ASSIGN_OR_RETURN(auto fetched, StatusForLookUp(name, options, environment));
+      status = std::move(fetched);
     }
-    auto candidate = LookUp(*status, name, options, environment);
-    if (!candidate.ok()) return candidate.status();
-    candidates.push_back(*std::move(candidate));
+    ASSIGN_OR_RETURN(auto candidate, LookUp(*status, name, options, environment));
+    candidates.push_back(std::move(candidate));
   }
   return FirstAnswering(std::move(candidates), options, environment);
 }
@@ -261,9 +257,8 @@ absl::StatusOr<HostPort> AddressOfNamed(const std::string& name, const ConnectOp
       StandaloneNodeIn(session.status()) || CauseOf(session.status()) == Cause::kSinglePort;
   if (parts->port != 0 && alone) return ParseHostPort(name);
   if (!session.ok()) return session.status();
-  const auto status = session->client->Status();
-  if (!status.ok()) return status.status();
-  auto candidate = LookUp(*status, name, options, environment);
+  ASSIGN_OR_RETURN(const auto status, session->client->Status());
+  auto candidate = LookUp(status, name, options, environment);
   if (!candidate.ok()) return candidate.status();
   candidate = Probe(*candidate, options, environment);
   if (!candidate->answer.ok()) return candidate->answer;
@@ -280,11 +275,10 @@ absl::StatusOr<Session> ConnectToNamed(const std::string& name, const ConnectOpt
         absl::StrCat("this command acts on one member, but --node or SLOTMESH_NODE lists several (",
                      options.node, "): name the member after the command"));
   }
-  const auto address = AddressOfNamed(name, options, environment);
-  if (!address.ok()) return address.status();
+  ASSIGN_OR_RETURN(const auto address, AddressOfNamed(name, options, environment));
   ConnectOptions direct = options;
   direct.bus.clear();  // --bus belongs to the member of --node.
-  return ConnectTo(*address, direct, environment);
+  return ConnectTo(address, direct, environment);
 }
 
 }  // namespace slotmesh::admin

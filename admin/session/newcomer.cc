@@ -67,15 +67,13 @@ absl::Status CheckIsNewFounder(const Newcomer& node, const std::vector<Newcomer>
 }
 
 absl::Status Empty(const Newcomer& node, const OpenConnection& open) {
-  auto client = open(node.address);
-  if (!client.ok()) return client.status();
+  ASSIGN_OR_RETURN(auto client, open(node.address));
   for (const std::vector<std::string>& words :
        {std::vector<std::string>{"FLUSHALL"}, std::vector<std::string>{"CLUSTER", "RESET"}}) {
-    const auto reply = client->Ask(words);
-    if (!reply.ok()) return reply.status();
-    if (reply->is_error()) {
+    ASSIGN_OR_RETURN(const auto reply, client.Ask(words));
+    if (reply.is_error()) {
       return absl::FailedPreconditionError(
-          absl::StrCat(ToText(node.address), ": ", absl::StrJoin(words, " "), ": ", reply->text));
+          absl::StrCat(ToText(node.address), ": ", absl::StrJoin(words, " "), ": ", reply.text));
     }
   }
   return absl::OkStatus();
@@ -84,18 +82,15 @@ absl::Status Empty(const Newcomer& node, const OpenConnection& open) {
 }  // namespace
 
 absl::StatusOr<Newcomer> InspectNewcomer(const HostPort& address, const OpenConnection& open) {
-  auto client = open(address);
-  if (!client.ok()) return client.status();
-  ASSIGN_OR_RETURN(const Layout layout, ReadLayout(address, *client, LayoutRights::kOperator));
+  ASSIGN_OR_RETURN(auto client, open(address));
+  ASSIGN_OR_RETURN(const Layout layout, ReadLayout(address, client, LayoutRights::kOperator));
   Newcomer newcomer{.address = address, .id = layout.self.id, .slots = layout.self.slots};
   newcomer.members = layout.members;
   newcomer.cluster_has_slots = !layout.PrimariesWithSlots().empty();
-  const auto keyspace = client->Ask({"INFO", "keyspace"});
-  if (!keyspace.ok()) return keyspace.status();
-  if (!keyspace->is_error()) newcomer.keys = InfoKeys(ParseInfoFields(keyspace->text));
-  const auto cluster_info = client->Ask({"CLUSTER", "INFO"});
-  if (!cluster_info.ok()) return cluster_info.status();
-  const InfoFields fields = ParseInfoFields(cluster_info->text);
+  ASSIGN_OR_RETURN(const auto keyspace, client.Ask({"INFO", "keyspace"}));
+  if (!keyspace.is_error()) newcomer.keys = InfoKeys(ParseInfoFields(keyspace.text));
+  ASSIGN_OR_RETURN(const auto cluster_info, client.Ask({"CLUSTER", "INFO"}));
+  const InfoFields fields = ParseInfoFields(cluster_info.text);
   // INFO keyspace leaves out whole databases.
   newcomer.whole_database_keys = InfoNumber(fields, "cluster_my_whole_database_keys");
   newcomer.shares_config = InfoNumber(fields, "cluster_shares_config") != 0;
@@ -140,36 +135,34 @@ absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
                          const std::vector<std::string>& known, bool is_formed,
                          bool accept_data_loss, uint64_t* keys_to_remove,
                          const std::function<void(absl::Duration)>& rest) {
-  const absl::StatusOr<Newcomer> newcomer = InspectAfterRemoval(node, open, known, rest);
-  if (!newcomer.ok()) return newcomer.status();
-  const bool member = std::find(known.begin(), known.end(), newcomer->id) != known.end();
+  ASSIGN_OR_RETURN(const Newcomer newcomer, InspectAfterRemoval(node, open, known, rest));
+  const bool member = std::find(known.begin(), known.end(), newcomer.id) != known.end();
   if (member) return absl::OkStatus();
-  if (is_formed && IsAlone(*newcomer) && newcomer->shares_config) {
+  if (is_formed && IsAlone(newcomer) && newcomer.shares_config) {
     return absl::FailedPreconditionError(
         absl::StrCat(ToText(node),
                      " has shared users, settings, modules or indexes of its own, and a node joins "
                      "without any. Run slotmesh config clear --node ",
                      ToText(node), ", or start it again with an empty directory"));
   }
-  if (newcomer->keys + newcomer->whole_database_keys == 0) {
-    if (!is_formed || !IsInAnotherCluster(*newcomer, known)) return absl::OkStatus();
-    return InAnotherCluster(*newcomer, "take it out of that one first (slotmesh remove-node)");
+  if (newcomer.keys + newcomer.whole_database_keys == 0) {
+    if (!is_formed || !IsInAnotherCluster(newcomer, known)) return absl::OkStatus();
+    return InAnotherCluster(newcomer, "take it out of that one first (slotmesh remove-node)");
   }
-  if (!IsAlone(*newcomer)) {
-    return CannotJoin(*newcomer, absl::StrCat(" of a cluster of ", newcomer->members.size(),
-                                              " nodes: take it out of that one first (slotmesh "
-                                              "remove-node)"));
+  if (!IsAlone(newcomer)) {
+    return CannotJoin(newcomer, absl::StrCat(" of a cluster of ", newcomer.members.size(),
+                                             " nodes: take it out of that one first (slotmesh "
+                                             "remove-node)"));
   }
-  if (newcomer->whole_database_keys > 0) {
-    return CannotJoin(*newcomer,
+  if (newcomer.whole_database_keys > 0) {
+    return CannotJoin(newcomer,
                       ", including keys of whole databases, and a node joins empty. To keep them, "
                       "form a new cluster with it (slotmesh create); to remove them, start it "
                       "again with an empty directory");
   }
-  if (keys_to_remove != nullptr) *keys_to_remove = newcomer->keys;
-  if (accept_data_loss)
-    return keys_to_remove != nullptr ? absl::OkStatus() : Empty(*newcomer, open);
-  return CannotJoin(*newcomer,
+  if (keys_to_remove != nullptr) *keys_to_remove = newcomer.keys;
+  if (accept_data_loss) return keys_to_remove != nullptr ? absl::OkStatus() : Empty(newcomer, open);
+  return CannotJoin(newcomer,
                     ", and a node joins empty. To keep them, copy them into the cluster first "
                     "(slotmesh import --replace); to remove them, add " +
                         ConsentTo(Loss::kNodeKeys));

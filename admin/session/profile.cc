@@ -159,12 +159,11 @@ absl::Status CompleteOptions(const std::string& profile, const CliEnvironment& e
   options->sleep = environment.sleep;
   RETURN_IF_ERROR(ReadUrls(typed_nodes, options));
   const std::string name = ProfileInUse(profile, environment);
-  const absl::StatusOr<OptionValues> stored = ReadProfile(name, environment);
-  if (!stored.ok()) return stored.status();
-  std::array sources = {ReadVariables(environment), *stored};
+  ASSIGN_OR_RETURN(const OptionValues stored, ReadProfile(name, environment));
+  std::array sources = {ReadVariables(environment), stored};
   if (!profile.empty()) std::swap(sources[0], sources[1]);
   const bool variable_names_node = profile.empty() && !SplitNodes(sources[0]["node"]).empty();
-  if (stored->contains("node") && !options->node_given && !variable_names_node) {
+  if (stored.contains("node") && !options->node_given && !variable_names_node) {
     options->cluster_id_file = ClusterIdPath(name, environment);
     options->cluster_id = ReadFirstLine(options->cluster_id_file).value_or("");
   }

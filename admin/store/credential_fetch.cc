@@ -6,6 +6,7 @@
 #include "admin/store/credential_process.h"
 #include "admin/store/s3_replies.h"
 #include "admin/store/sigv4.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/base/text_file.h"
 
@@ -57,10 +58,9 @@ struct CredentialFetcher {
 
 Document CredentialFetcher::Call(const admin::HttpCall& call,
                                  std::initializer_list<std::string_view> secrets) const {
-  absl::StatusOr<admin::HttpReply> reply = send(call);
-  if (!reply.ok()) return reply.status();
-  if (reply->status == 200) return std::move(reply->body);
-  return StatusOfError(reply->status, ParseError(reply->body), secrets);
+  ASSIGN_OR_RETURN(admin::HttpReply reply, send(call));
+  if (reply.status == 200) return std::move(reply.body);
+  return StatusOfError(reply.status, ParseError(reply.body), secrets);
 }
 
 Fetched CredentialFetcher::CallSts(const char* action, CredentialSource::Role form,

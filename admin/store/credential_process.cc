@@ -13,6 +13,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "node/resp/split_args.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -99,9 +100,8 @@ absl::StatusOr<std::string> RunCredentialProcess(const std::string& command,
     for (const int end : ends) close(end);
   };
   fcntl(ends[0], F_SETFL, O_NONBLOCK);
-  const absl::StatusOr<pid_t> child = SpawnWithOutput(*words, ends[1]);
-  if (!child.ok()) return child.status();
-  return AwaitOutput(*child, ends[0], environment);
+  ASSIGN_OR_RETURN(const pid_t child, SpawnWithOutput(*words, ends[1]));
+  return AwaitOutput(child, ends[0], environment);
 }
 
 }  // namespace slotmesh::backup

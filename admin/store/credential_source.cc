@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/base/text_file.h"
 
@@ -95,9 +96,8 @@ SourceOrError FromInstance(const AwsSettings& settings) {
                                             "ec2_metadata_service_endpoint_mode");
   if (endpoint.empty())
     endpoint = EqualsIgnoreCase(mode, "IPv6") ? "http://[fd00:ec2::254]" : "http://169.254.169.254";
-  const absl::StatusOr<admin::Url> url = ServiceUrl("imds", endpoint, "");
-  if (!url.ok()) return url.status();
-  return CredentialSource{CredentialSource::Instance{*url}};
+  ASSIGN_OR_RETURN(const admin::Url url, ServiceUrl("imds", endpoint, ""));
+  return CredentialSource{CredentialSource::Instance{url}};
 }
 
 bool AssumesRole(const AwsSection& profile) {
@@ -176,9 +176,8 @@ SourceOrError WithSts(CredentialSource source, const AwsSettings& settings) {
   if (source.roles.empty() && !std::holds_alternative<CredentialSource::WebIdentity>(source.first))
     return source;
   const std::string region = settings.Region().empty() ? kDefaultRegion : settings.Region();
-  const absl::StatusOr<admin::Url> url = ServiceUrl("sts", settings.StsEndpoint(), region);
-  if (!url.ok()) return url.status();
-  source.sts = {*url, region, settings.StsTransport(*url)};
+  ASSIGN_OR_RETURN(const admin::Url url, ServiceUrl("sts", settings.StsEndpoint(), region));
+  source.sts = {url, region, settings.StsTransport(url)};
   return source;
 }
 

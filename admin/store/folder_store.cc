@@ -14,6 +14,7 @@
 #include "absl/strings/escaping.h"
 #include "admin/store/crypto.h"
 #include "node/persist/output_file.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -74,13 +75,13 @@ absl::Status FolderStore::MakeFoldersOf(const std::string& name) const {
     return MakeFolder(folder_);
   }
   for (; end != std::string::npos; end = name.find('/', end + 1)) {
-    if (absl::Status made = MakeFolder(Locate(name.substr(0, end))); !made.ok()) return made;
+    RETURN_IF_ERROR(MakeFolder(Locate(name.substr(0, end))));
   }
   return absl::OkStatus();
 }
 
 absl::Status FolderStore::Put(const std::string& name, std::string_view bytes) {
-  if (absl::Status made = MakeFoldersOf(name); !made.ok()) return made;
+  RETURN_IF_ERROR(MakeFoldersOf(name));
   // Two machines may store the same object at the same time.
   const std::string temporary = StrCat(Locate(name), ".", absl::BytesToHexString(RandomBytes(8)));
   const auto file = node::CreateOutputFile(Locate(name), temporary, /*sync_as_it_grows=*/false);

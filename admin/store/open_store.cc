@@ -7,6 +7,7 @@
 #include "admin/store/folder_store.h"
 #include "admin/store/s3_store.h"
 #include "admin/store/store_failure.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::backup {
 namespace {
@@ -16,11 +17,9 @@ absl::StatusOr<std::unique_ptr<ObjectStore>> OpenS3WithCurl(const StoreOptions& 
   // An exception to style rule 4: a role belongs to the process, whose threads each reopen their
   // store often. The cache is never destroyed, because they may outlast main().
   static CredentialCache& cache = *new CredentialCache();
-  const absl::StatusOr<AwsSettings> settings = AwsSettings::Load(options, environment.getenv);
-  if (!settings.ok()) return settings.status();
-  const absl::StatusOr<admin::HttpSend> send = admin::OpenCurlSession(environment.cancelled);
-  if (!send.ok()) return send.status();
-  return OpenS3Store(*settings, cache, *send, environment);
+  ASSIGN_OR_RETURN(const AwsSettings settings, AwsSettings::Load(options, environment.getenv));
+  ASSIGN_OR_RETURN(const admin::HttpSend send, admin::OpenCurlSession(environment.cancelled));
+  return OpenS3Store(settings, cache, send, environment);
 }
 
 }  // namespace
@@ -34,7 +33,7 @@ absl::Status CheckTargetForm(const std::string& target) {
 
 absl::StatusOr<std::unique_ptr<ObjectStore>> OpenStore(const StoreOptions& options,
                                                        const StoreEnvironment& environment) {
-  if (absl::Status formed = CheckTargetForm(options.target); !formed.ok()) return formed;
+  RETURN_IF_ERROR(CheckTargetForm(options.target));
   absl::StatusOr<std::unique_ptr<ObjectStore>> store = IsS3Target(options.target)
                                                            ? OpenS3WithCurl(options, environment)
                                                            : OpenFolderStore(options.target);

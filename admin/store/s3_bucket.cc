@@ -5,6 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -57,12 +58,10 @@ absl::StatusOr<S3Bucket> FindBucket(const AwsSettings& settings, const std::stri
     return absl::InvalidArgumentError("the repository must have the form s3://BUCKET/PREFIX");
   S3Bucket bucket{.name = parts[1], .region = region.empty() ? kDefaultRegion : region};
   for (size_t i = 2; i < parts.size(); ++i) bucket.prefix += parts[i] + "/";
-  const absl::StatusOr<admin::Url> url = BucketUrl(settings, bucket);
-  if (!url.ok()) return url.status();
-  const absl::StatusOr<admin::HttpHeaders> encryption = EncryptionHeaders(settings.options());
-  if (!encryption.ok()) return encryption.status();
-  bucket.url = *url;
-  bucket.encryption = *encryption;
+  ASSIGN_OR_RETURN(const admin::Url url, BucketUrl(settings, bucket));
+  ASSIGN_OR_RETURN(const admin::HttpHeaders encryption, EncryptionHeaders(settings.options()));
+  bucket.url = url;
+  bucket.encryption = encryption;
   return bucket;
 }
 

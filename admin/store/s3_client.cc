@@ -7,6 +7,7 @@
 #include "admin/store/credential_fetch.h"
 #include "admin/store/crypto.h"
 #include "admin/store/sigv4.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -119,15 +120,13 @@ absl::StatusOr<S3Credentials> S3Client::Credentials() {
 }
 
 absl::StatusOr<std::string> S3Client::TryOnce(const S3Request& request) {
-  const absl::StatusOr<S3Credentials> credentials = Credentials();
-  if (!credentials.ok()) return credentials.status();
-  absl::StatusOr<std::string> body = TryWith(request, *credentials);
+  ASSIGN_OR_RETURN(const S3Credentials credentials, Credentials());
+  absl::StatusOr<std::string> body = TryWith(request, credentials);
   if (!absl::IsUnauthenticated(body.status())) return body;
   cache_.Reject(source_);
-  const absl::StatusOr<S3Credentials> next = Credentials();
-  if (!next.ok()) return next.status();
-  return *next == *credentials ? absl::FailedPreconditionError(body.status().message())
-                               : absl::UnavailableError(body.status().message());
+  ASSIGN_OR_RETURN(const S3Credentials next, Credentials());
+  return next == credentials ? absl::FailedPreconditionError(body.status().message())
+                             : absl::UnavailableError(body.status().message());
 }
 
 absl::StatusOr<std::string> S3Client::Call(const S3Request& request) {

@@ -9,6 +9,7 @@
 #include "admin/store/crypto.h"
 #include "admin/store/s3_client.h"
 #include "admin/store/s3_replies.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::backup {
@@ -107,11 +108,9 @@ absl::StatusOr<std::unique_ptr<ObjectStore>> OpenS3Store(const AwsSettings& sett
                                                          CredentialCache& cache,
                                                          const admin::HttpSend& send,
                                                          const StoreEnvironment& environment) {
-  const absl::StatusOr<S3Bucket> bucket = FindBucket(settings, settings.Region());
-  if (!bucket.ok()) return bucket.status();
-  const absl::StatusOr<CredentialSource> source = ChooseCredentialSource(settings);
-  if (!source.ok()) return source.status();
-  return std::make_unique<S3Store>(S3Client(settings, *bucket, *source, cache, send, environment));
+  ASSIGN_OR_RETURN(const S3Bucket bucket, FindBucket(settings, settings.Region()));
+  ASSIGN_OR_RETURN(const CredentialSource source, ChooseCredentialSource(settings));
+  return std::make_unique<S3Store>(S3Client(settings, bucket, source, cache, send, environment));
 }
 
 }  // namespace slotmesh::backup

@@ -11,6 +11,7 @@
 #include "node/types/load_value.h"
 #include "node/types/module_form.h"
 #include "node/types/stream_id.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -177,10 +178,10 @@ absl::StatusOr<LoadedValue> LoadSlice(RdbType form, std::string_view body) {
   node::RdbFileState file;  // With it, the loader corrects the length of a stream.
   node::RdbReader reader(body);
   reader.set_file(&file);
-  const absl::StatusOr<node::Object*> object = node::LoadValue(
-      form, reader, {.hash_max_listpack_entries = 0, .zset_max_listpack_entries = 0});
-  if (!object.ok()) return object.status();
-  return LoadedValue(*object);
+  ASSIGN_OR_RETURN(node::Object* const object, node::LoadValue(form, reader,
+                                                               {.hash_max_listpack_entries = 0,
+                                                                .zset_max_listpack_entries = 0}));
+  return LoadedValue(object);
 }
 
 // Completes a stream's blocks to a body of the form kStreamListpacks.
@@ -351,7 +352,7 @@ absl::Status EncodedValue::ForEachSlice(
     writer.Raw(cursor);
     writer.Raw(walk.reader().Since(begin));
     if (is_stream) EndStreamSlice(writer);
-    if (absl::Status visited = load(body); !visited.ok()) return visited;
+    RETURN_IF_ERROR(load(body));
   }
   return absl::OkStatus();
 }

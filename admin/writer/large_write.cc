@@ -8,6 +8,7 @@
 #include "admin/writer/value_commands.h"
 #include "node/resp/errors.h"
 #include "node/resp/request_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -34,9 +35,8 @@ absl::StatusOr<bool> LargeWrite::CanJoin() const {
   std::string request;
   node::AppendRequest(request, {"SERVERBACKUP", "JOIN", absent, absent});
   OwnerCall call{.write = [&request](ByteSink sink) { return sink(request); }, .changes = false};
-  const absl::StatusOr<node::ReplyValue> reply = env_.call(call);
-  if (!reply.ok()) return reply.status();
-  return reply->text == node::errors::kNoSuchKey || CauseOf(*reply) == Cause::kOutOfMemory;
+  ASSIGN_OR_RETURN(const node::ReplyValue reply, env_.call(call));
+  return reply.text == node::errors::kNoSuchKey || CauseOf(reply) == Cause::kOutOfMemory;
 }
 
 absl::StatusOr<std::vector<LargeWrite::Method>> LargeWrite::Plan() const {
@@ -50,9 +50,8 @@ absl::StatusOr<std::vector<LargeWrite::Method>> LargeWrite::Plan() const {
   if (prefers_commands) methods.push_back(Method::kCommands);
   if (fits) methods.push_back(Method::kRestore);
   if (methods.empty()) {
-    const absl::StatusOr<bool> joins = CanJoin();
-    if (!joins.ok()) return joins.status();
-    if (*joins) methods.push_back(Method::kJoin);
+    ASSIGN_OR_RETURN(const bool joins, CanJoin());
+    if (joins) methods.push_back(Method::kJoin);
   }
   if (has_commands && !prefers_commands) methods.push_back(Method::kCommands);
   if (!methods.empty()) return methods;
@@ -127,10 +126,9 @@ absl::StatusOr<bool> LargeWrite::Build(Method method) {
 }
 
 absl::StatusOr<bool> LargeWrite::Run() {
-  const absl::StatusOr<std::vector<Method>> methods = Plan();
-  if (!methods.ok()) return methods.status();
+  ASSIGN_OR_RETURN(const std::vector<Method> methods, Plan());
   absl::Status refusal;
-  for (const Method method : *methods) {
+  for (const Method method : methods) {
     absl::StatusOr<bool> written = method == Method::kRestore ? Restore() : Build(method);
     if (written.ok()) return *written || may_be_written_;
     if (!absl::IsFailedPrecondition(written.status())) return written;

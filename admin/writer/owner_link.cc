@@ -9,6 +9,7 @@
 #include "admin/resp/layout.h"
 #include "admin/writer/payload_forms.h"
 #include "node/resp/numbers.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -59,8 +60,7 @@ OwnerLink::OwnerLink(WriteTarget target, HostPort address, RespClient client, Re
 absl::Status OwnerLink::Enter(const KeyState& state, WriteAction action) {
   if (database_ != state.database) {
     for (RespClient* client : {client_.get(), probe_.get()}) {
-      if (absl::Status done = SelectOnTarget(*client, state.database, target_); !done.ok())
-        return done;
+      RETURN_IF_ERROR(SelectOnTarget(*client, state.database, target_));
     }
     database_ = state.database;
     // Behind a single port, each database may be on another shard.
@@ -68,15 +68,14 @@ absl::Status OwnerLink::Enter(const KeyState& state, WriteAction action) {
   }
   if (std::exchange(lacks_copies_, false)) {
     // The primary has the shard's only copy, so its own acknowledgement must do.
-    const auto reply = client_->Ask({"CLIENT", "WRITE-SAFETY", "async"});
-    if (!reply.ok()) return reply.status();
-    if (reply->is_error() && !IsTransientError(reply->text)) {
-      return RefusalOf(reply->text, target_.name + " says: ");
+    ASSIGN_OR_RETURN(const auto reply, client_->Ask({"CLIENT", "WRITE-SAFETY", "async"}));
+    if (reply.is_error() && !IsTransientError(reply.text)) {
+      return RefusalOf(reply.text, target_.name + " says: ");
     }
   }
   if (action == WriteAction::kLookUp || std::exchange(prepared_, true)) return absl::OkStatus();
   if (!target_.clustered) {
-    if (absl::Status ready = AwaitCopies(state.key); !ready.ok()) return ready;
+    RETURN_IF_ERROR(AwaitCopies(state.key));
   }
   // This precedes the writes, because a relayed connection's first request counts as a write.
   const absl::StatusOr<node::ReplyValue> replicas = CountReplicas(*probe_);
@@ -147,27 +146,25 @@ absl::Status OwnerLink::Receive(const WriteOptions& options, absl::Status* why) 
   absl::Status refused;
   std::vector<PendingKey*> written;
   for (const BatchEncoder::Keys keys : std::exchange(unanswered_, {})) {
-    const absl::StatusOr<node::ReplyValue> reply = client_->Next();
-    if (!reply.ok()) return reply.status();
+    ASSIGN_OR_RETURN(const node::ReplyValue reply, client_->Next());
     if (keys.empty()) continue;
-    const bool transient = reply->is_error() && IsTransientError(reply->text);
+    const bool transient = reply.is_error() && IsTransientError(reply.text);
     if (transient) {
-      *why = RefusalOf(reply->text);
-      lacks_copies_ = lacks_copies_ || CauseOf(*reply) == Cause::kNoReplicas;
+      *why = RefusalOf(reply.text);
+      lacks_copies_ = lacks_copies_ || CauseOf(reply) == Cause::kNoReplicas;
     }
     if (keys.size() > 1) {
       // MSET replies OK, and MSETNX 1. Otherwise nothing is written, and each key is retried alone.
       const bool taken =
-          !reply->is_error() && (options.action == WriteAction::kReplace || reply->integer == 1);
+          !reply.is_error() && (options.action == WriteAction::kReplace || reply.integer == 1);
       for (PendingKey* key : keys) key->goes_alone = !taken;
       if (taken) written.insert(written.end(), keys.begin(), keys.end());
     } else if (transient) {
       PendingKey& key = *keys.front();
-      key.importer =
-          CauseOf(*reply) == Cause::kAsk ? ServerIn(reply->text, address_) : std::nullopt;
+      key.importer = CauseOf(reply) == Cause::kAsk ? ServerIn(reply.text, address_) : std::nullopt;
       key.goes_alone = key.goes_alone || key.importer.has_value();
     } else {
-      const absl::StatusOr<bool> taken = Judge(*reply, *keys.front(), options);
+      const absl::StatusOr<bool> taken = Judge(reply, *keys.front(), options);
       if (!taken.ok()) refused = taken.status();
       if (taken.value_or(false)) written.push_back(keys.front());
     }
@@ -210,10 +207,9 @@ absl::StatusOr<RequestLimit> OwnerLink::Limit() {
   if (limit_.has_value()) return *limit_;
   constexpr const char* kBuffer = "client-query-buffer-limit";
   RequestLimit limit;
-  const auto reply = client_->Ask({"CONFIG", "GET", limit.directive, kBuffer});
-  if (!reply.ok()) return reply.status();
-  if (reply->is_error() && IsTransientError(reply->text)) return TransientRefusalOf(reply->text);
-  auto settings = ConfigPairs(*reply);
+  ASSIGN_OR_RETURN(const auto reply, client_->Ask({"CONFIG", "GET", limit.directive, kBuffer}));
+  if (reply.is_error() && IsTransientError(reply.text)) return TransientRefusalOf(reply.text);
+  auto settings = ConfigPairs(reply);
   limit.assumed = settings.empty();
   limit.bytes = node::ParseUint64(settings[limit.directive]).value_or(limit.bytes);
   // The buffer also holds the rest of the request or transaction.

@@ -4,6 +4,7 @@
 #include "node/codec/crc64.h"
 #include "node/resp/errors.h"
 #include "node/resp/request_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 
@@ -52,20 +53,19 @@ absl::Status PartialKey::SendPart(const std::string& name, uint64_t loaded_bytes
   QueueInPart({"PEXPIRE", name, StrCat(absl::ToInt64Milliseconds(kLifetime) + ++parts_)});
   Queue({"PEXPIRETIME", name});
   OwnerCall call{.loaded_bytes = loaded_bytes};
-  const absl::StatusOr<std::vector<node::ReplyValue>> replies = Transact(call);
-  if (!replies.ok()) return replies.status();
-  if (replies->front().integer != deadline_) return PartsLost();
-  for (const node::ReplyValue& reply : *replies) {
+  ASSIGN_OR_RETURN(const std::vector<node::ReplyValue> replies, Transact(call));
+  if (replies.front().integer != deadline_) return PartsLost();
+  for (const node::ReplyValue& reply : replies) {
     if (reply.is_error()) return RefusalOf(reply.text);
   }
-  deadline_ = replies->back().integer;
+  deadline_ = replies.back().integer;
   return absl::OkStatus();
 }
 
 absl::Status PartialKey::Add(node::Args words) {
   // The first part is empty. It finds a server that denies MULTI before any key exists.
   if (parts_ == 0 || is_part_full()) {
-    if (absl::Status sent = SendPart(name_); !sent.ok()) return sent;
+    RETURN_IF_ERROR(SendPart(name_));
   }
   QueueInPart(words);
   return absl::OkStatus();
@@ -79,7 +79,7 @@ absl::Status PartialKey::Complete() {
 }
 
 absl::Status PartialKey::CompleteByJoining(uint64_t loaded_bytes) {
-  if (absl::Status sent = SendPart(name_); !sent.ok()) return sent;
+  RETURN_IF_ERROR(SendPart(name_));
   QueueInPart({"SERVERBACKUP", "JOIN", name_, complete_name_});
   return SendPart(complete_name_, loaded_bytes);
 }
@@ -106,7 +106,7 @@ absl::StatusOr<bool> PartialKey::Publish(const Publication& publication) {
   // The value has expired. As with RESTORE, it still replaces the old one.
   if (!replace) return true;
   Queue({"UNLINK", key});
-  if (absl::Status removed = Transact(call).status(); !removed.ok()) return removed;
+  RETURN_IF_ERROR(Transact(call).status());
   return true;
 }
 

@@ -10,6 +10,7 @@
 
 #include "node/resp/numbers.h"
 #include "node/types/stream.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -181,13 +182,12 @@ class StreamRebuild {
 // Also builds the groups and their pending entries, which it holds in memory. No command sets a
 // consumer's idle time, so that restarts.
 absl::Status EmitStreamCommands(const EncodedValue& value, std::string_view key, CommandSink sink) {
-  const absl::StatusOr<LoadedValue> state = value.LoadStreamState();
-  if (!state.ok()) return state.status();
-  if (node::StreamType().RdbTypeOf(**state) == node::RdbType::kStreamListpacks5) {
+  ASSIGN_OR_RETURN(const LoadedValue state, value.LoadStreamState());
+  if (node::StreamType().RdbTypeOf(*state) == node::RdbType::kStreamListpacks5) {
     return absl::FailedPreconditionError(
         "a stream that has used IDMP or XNACK must fit into its proto-max-bulk-len");
   }
-  StreamRebuild rebuild(static_cast<const node::Stream&>(**state), key, sink);
+  StreamRebuild rebuild(static_cast<const node::Stream&>(*state), key, sink);
   const absl::Status added = value.ForEachSlice([&rebuild](const node::Object& slice) {
     return rebuild.AddEntries(static_cast<const node::Stream&>(slice));
   });

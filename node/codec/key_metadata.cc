@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "node/codec/type_id.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -105,7 +106,7 @@ absl::Status ReadKeyMetadata(RdbReader& reader,
     for (size_t i = 0; i < raw.size(); ++i) {
       encoded |= uint32_t{static_cast<uint8_t>(raw[i])} << (8 * i);
     }
-    if (absl::Status status = read_class({encoded}); !status.ok()) return status;
+    RETURN_IF_ERROR(read_class({encoded}));
   }
   return absl::OkStatus();
 }

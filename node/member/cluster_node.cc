@@ -12,6 +12,7 @@
 #include "node/member/holdings.h"
 #include "node/member/synced_wiring.h"
 #include "node/member/used_bytes.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -63,12 +64,10 @@ uint64_t ClusterNode::Unpredictable() {
 }
 
 absl::Status ClusterNode::MakeAuthenticator(const std::vector<std::string>& binds) {
-  absl::StatusOr<bus::SecurityOptions> security = BusSecurity(env_.engine.config);
-  if (!security.ok()) return security.status();
-  absl::StatusOr<std::unique_ptr<bus::Authenticator>> auth =
-      bus::Authenticator::Create(*std::move(security), binds, AuthSources());
-  if (!auth.ok()) return auth.status();
-  auth_ = *std::move(auth);
+  ASSIGN_OR_RETURN(bus::SecurityOptions security, BusSecurity(env_.engine.config));
+  ASSIGN_OR_RETURN(std::unique_ptr<bus::Authenticator> auth,
+                   bus::Authenticator::Create(std::move(security), binds, AuthSources()));
+  auth_ = std::move(auth);
   env_.settings.set_value_in_force("cluster-secret", [this] {
     // Tools that know a secret want every member to prove it.
     return auth_->asks_for_secret() ? auth_->secret() : "";
@@ -87,22 +86,20 @@ void ClusterNode::ReloadCertificates() {
 
 absl::Status ClusterNode::Open() {
   const Config& config = env_.engine.config;
-  if (absl::Status declared = CheckDeclaration(config); !declared.ok()) return declared;
+  RETURN_IF_ERROR(CheckDeclaration(config));
   std::mt19937_64 random(env_.seed);
-  const absl::StatusOr<ControlOptions> options = ControlOptionsOf(config, random() | 1);
-  if (!options.ok()) return options.status();
-  if (absl::Milliseconds(config.cluster_node_timeout) < options->node_timeout) {
+  ASSIGN_OR_RETURN(const ControlOptions options, ControlOptionsOf(config, random() | 1));
+  if (absl::Milliseconds(config.cluster_node_timeout) < options.node_timeout) {
     env_.log.Warning(StrCat(
         "cluster-node-timeout is ", config.cluster_node_timeout, ": failures are looked for at ",
-        absl::ToInt64Milliseconds(options->node_timeout), " milliseconds, the shortest there is"));
+        absl::ToInt64Milliseconds(options.node_timeout), " milliseconds, the shortest there is"));
   }
-  const absl::StatusOr<uint16_t> port = BusPort(config);
-  if (!port.ok()) return port.status();
-  const std::vector<std::string> binds = BusBinds(config, *port);
+  ASSIGN_OR_RETURN(const uint16_t port, BusPort(config));
+  const std::vector<std::string> binds = BusBinds(config, port);
   absl::Status status = MakeAuthenticator(binds);
   if (!status.ok()) return status;
 
-  admin_ = std::make_unique<Administration>(env_, *auth_, family_, options->boot, random());
+  admin_ = std::make_unique<Administration>(env_, *auth_, family_, options.boot, random());
   ControlEnvironment control{.log = env_.log, .clock = env_.engine.clock, .auth = *auth_};
   control.post_to_engine = env_.executor.poster();
   control.on_fatal = env_.on_fatal;
@@ -118,9 +115,8 @@ absl::Status ClusterNode::Open() {
   control.node_file = config.cluster_config_file;
   control.binds = binds;
   control.services = {admin_->service().service()};
-  absl::StatusOr<std::unique_ptr<ControlDriver>> driver = ControlDriver::Start(*options, control);
-  if (!driver.ok()) return driver.status();
-  driver_ = *std::move(driver);
+  ASSIGN_OR_RETURN(std::unique_ptr<ControlDriver> driver, ControlDriver::Start(options, control));
+  driver_ = std::move(driver);
   StartShard();
   router_ =
       std::make_unique<MessageRouter>(env_, *driver_, *state_, [this] { ScheduleFastTick(); });

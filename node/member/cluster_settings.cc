@@ -7,6 +7,7 @@
 #include "gossip/options.h"
 #include "node/cluster/serving/cluster_state.h"
 #include "slots/base/host_port.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -81,9 +82,8 @@ absl::StatusOr<ControlOptions> ControlOptionsOf(const Config& config, slots::Boo
   options.node_timeout =
       std::max(gossip::kNodeTimeoutMin, absl::Milliseconds(config.cluster_node_timeout));
   options.keeps_every_write = KeepsEveryWrite(config);
-  absl::StatusOr<slots::NodeInfo> info = WhatToAnnounce(config);
-  if (!info.ok()) return info.status();
-  options.info = *std::move(info);
+  ASSIGN_OR_RETURN(slots::NodeInfo info, WhatToAnnounce(config));
+  options.info = std::move(info);
   return options;
 }
 

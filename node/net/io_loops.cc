@@ -3,15 +3,16 @@
 #include <algorithm>
 #include <utility>
 
+#include "slots/base/status_macros.h"
+
 namespace slotmesh::node {
 
 absl::Status IoLoops::SetThreads(size_t count, absl::Span<SocketLink* const> links) {
   if (count == threads_.size()) return absl::OkStatus();
   Threads threads;
   while (threads.size() < count) {
-    absl::StatusOr<std::unique_ptr<IoThread>> thread = IoThread::Create(env_);
-    if (!thread.ok()) return thread.status();
-    threads.push_back(*std::move(thread));
+    ASSIGN_OR_RETURN(std::unique_ptr<IoThread> thread, IoThread::Create(env_));
+    threads.push_back(std::move(thread));
   }
   Replace(std::move(threads), links);
   for (size_t i = 0; i < count; ++i) {

@@ -18,6 +18,7 @@
 #include "boost/asio/local/stream_protocol.hpp"
 #include "node/net/accepted_socket.h"
 #include "node/net/open_socket.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/ids.h"
 
@@ -155,7 +156,7 @@ absl::Status Listeners::Check() {
 }
 
 absl::Status Listeners::ListenAllTcp() {
-  if (absl::Status status = CheckSinglePort(); !status.ok()) return status;
+  RETURN_IF_ERROR(CheckSinglePort());
   const std::pair<int64_t, Entrance> ports[] = {
       {config_.port, {}},
       {config_.tls_port, {.tls = true}},

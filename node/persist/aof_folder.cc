@@ -14,6 +14,7 @@
 
 #include "node/persist/mapped_file.h"
 #include "node/persist/output_file.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -76,20 +77,18 @@ absl::Status AofFolder::Make() const {
 
 absl::StatusOr<AofManifest> AofFolder::Read() const {
   const std::string path = manifest_path();
-  const absl::StatusOr<MappedFile> file = MappedFile::Open(path);
-  if (!file.ok()) return file.status();
-  absl::StatusOr<AofManifest> manifest = AofManifest::Parse(file->bytes());
+  ASSIGN_OR_RETURN(const MappedFile file, MappedFile::Open(path));
+  absl::StatusOr<AofManifest> manifest = AofManifest::Parse(file.bytes());
   if (manifest.ok()) return manifest;
   return absl::DataLossError(StrCat(path, ": ", ToStd(manifest.status().message())));
 }
 
 absl::Status AofFolder::WriteTo(const std::string& path, const AofManifest& manifest) const {
   const std::string name = path.substr(path.rfind('/') + 1);
-  absl::StatusOr<std::unique_ptr<OutputFile>> file =
-      CreateOutputFile(path, Path(StrCat("temp-", name)), /*sync_as_it_grows=*/false);
-  if (!file.ok()) return file.status();
-  const absl::Status written = (*file)->Write(manifest.Text());
-  return written.ok() ? (*file)->Commit() : written;
+  ASSIGN_OR_RETURN(std::unique_ptr<OutputFile> file,
+                   CreateOutputFile(path, Path(StrCat("temp-", name)), /*sync_as_it_grows=*/false));
+  const absl::Status written = file->Write(manifest.Text());
+  return written.ok() ? file->Commit() : written;
 }
 
 absl::Status AofFolder::Write(const AofManifest& manifest) const {
@@ -97,10 +96,9 @@ absl::Status AofFolder::Write(const AofManifest& manifest) const {
 }
 
 absl::StatusOr<std::string> AofFolder::CopyManifest() const {
-  const absl::StatusOr<AofManifest> manifest = Read();
-  if (!manifest.ok()) return manifest.status();
+  ASSIGN_OR_RETURN(const AofManifest manifest, Read());
   const std::string path = StrCat(manifest_path(), ".old");
-  const absl::Status written = WriteTo(path, *manifest);
+  const absl::Status written = WriteTo(path, manifest);
   if (!written.ok()) return written;
   return path;
 }
@@ -181,10 +179,9 @@ absl::Status AofFolder::CheckNothingIsThere() const {
 absl::StatusOr<bool> AofFolder::AdoptSingleFile() const {
   const std::string& single = config_.appendfilename;
   if (Exists(manifest_path())) {
-    const absl::StatusOr<AofManifest> manifest = Read();
-    if (!manifest.ok()) return manifest.status();
+    ASSIGN_OR_RETURN(const AofManifest manifest, Read());
     const bool moves =
-        manifest->base && manifest->base->name == single && !Exists(Path(single)) && Exists(single);
+        manifest.base && manifest.base->name == single && !Exists(Path(single)) && Exists(single);
     if (!moves) return false;
   } else {
     if (!Exists(single)) return absl::NotFoundError("no append-only file");

@@ -10,6 +10,7 @@
 
 #include "node/persist/local_file.h"
 #include "node/threads/lazy_thread.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -126,9 +127,8 @@ class SpillQueue::Store {
 
   absl::Status Append(std::string_view bytes) {
     if (file_ == nullptr) {
-      absl::StatusOr<std::shared_ptr<LocalFile>> created = LocalFile::Create(folder_);
-      if (!created.ok()) return created.status();
-      file_ = *std::move(created);
+      ASSIGN_OR_RETURN(std::shared_ptr<LocalFile> created, LocalFile::Create(folder_));
+      file_ = std::move(created);
     }
     if (room_ < 2 * (written_ - read_)) {
       return absl::ResourceExhaustedError(StrCat("the disk of ", folder_, " has too little room"));

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <string_view>
 
+#include "slots/base/status_macros.h"
 #include "slots/base/text_lines.h"
 
 namespace slotmesh {
@@ -24,9 +25,8 @@ absl::StatusOr<std::string> ReadSmallFile(const std::string& path, size_t kiloby
 }
 
 absl::StatusOr<std::string> ReadFirstLine(const std::string& path) {
-  const absl::StatusOr<std::string> text = ReadSmallFile(path);
-  if (!text.ok()) return text.status();
-  const auto lines = TextLines(*text);
+  ASSIGN_OR_RETURN(const std::string text, ReadSmallFile(path));
+  const auto lines = TextLines(text);
   std::string_view line = lines.empty() ? "" : lines.front();
   if (line.ends_with('\r')) line.remove_suffix(1);
   return std::string(line);

@@ -59,11 +59,9 @@ absl::StatusOr<std::pair<HostPort, OpenConnection>> SourceOfBackup(const Invocat
   ConnectOptions options = cli.connect;
   options.login.verify = true;
   options.rights = LayoutRights::kBackup;
-  const absl::StatusOr<HostPort> member = ChooseNode(options, cli.environment);
-  if (!member.ok()) return member.status();
-  const absl::StatusOr<OpenConnection> open = ClientPorts(options);
-  if (!open.ok()) return open.status();
-  return std::pair(*member, *open);
+  ASSIGN_OR_RETURN(const HostPort member, ChooseNode(options, cli.environment));
+  ASSIGN_OR_RETURN(const OpenConnection open, ClientPorts(options));
+  return std::pair(member, open);
 }
 
 std::string EncryptionLine(const std::string& key_file) {
@@ -130,11 +128,10 @@ absl::StatusOr<Recording::Settings> RecordingSettings(const Invocation& cli,
     set(name, text.empty() ? "" : absl::StrCat(absl::ToInt64Seconds(*time)));
   }
   if (args.keep.empty()) settings.erase("backup-keep");
-  const absl::StatusOr<uint64_t> rate = ParseRateLimit(args.rate_limit);
-  if (!rate.ok()) return rate.status();
+  ASSIGN_OR_RETURN(const uint64_t rate, ParseRateLimit(args.rate_limit));
   const backup::StoreOptions& store = args.unpack.repository.store;
   set("backup-target", PathForNodes(store.target));
-  set("backup-rate-limit", args.rate_limit.empty() ? "" : absl::StrCat(*rate));
+  set("backup-rate-limit", args.rate_limit.empty() ? "" : absl::StrCat(rate));
   set("backup-key-file", PathForNodes(args.unpack.repository.key_file));
   const absl::Status added = AddS3Directives(store, current, changes, cli.environment, &settings);
   if (!added.ok()) return added;
@@ -328,10 +325,9 @@ int TakeBases(const Invocation& cli) {
 
 // Waits until the repository has the present. A silent repository causes no error for minutes.
 absl::Status AwaitUploads(const Invocation& cli, Recording& recording) {
-  const auto before = recording.Ask();
-  if (!before.ok()) return before.status();
+  ASSIGN_OR_RETURN(const auto before, recording.Ask());
   uint32_t age_seconds = 0;  // It includes the skew, which the slowest clock must make up.
-  for (const RecorderInfo& one : *before) {
+  for (const RecorderInfo& one : before) {
     age_seconds = std::max(age_seconds, std::min(one.age_seconds, kBackupAgeSecondsMax));
     if (one.error.empty()) continue;
     return absl::FailedPreconditionError(absl::StrCat("the repository lacks the last ",

@@ -172,17 +172,15 @@ class RestoreRun {
   // A wrong address or password is reported before the long download.
   absl::Status FindTarget() {
     if (!args_.to_rdb.empty()) return absl::OkStatus();
-    absl::StatusOr<ClusterWriter::Environment> cluster = ClusterToFill(cli_);
-    if (!cluster.ok()) return cluster.status();
-    target_ = {*cluster, [this] { return cli_.Connect(); }};
-    return ClusterWriter(*cluster).IsClustered().status();
+    ASSIGN_OR_RETURN(ClusterWriter::Environment cluster, ClusterToFill(cli_));
+    target_ = {cluster, [this] { return cli_.Connect(); }};
+    return ClusterWriter(cluster).IsClustered().status();
   }
 
   absl::Status FromFiles() {
-    const absl::StatusOr<SavedData> data = FindRdbFiles(args_.sources);
-    if (!data.ok()) return data.status();
+    ASSIGN_OR_RETURN(const SavedData data, FindRdbFiles(args_.sources));
     return args_.at == kLatest
-               ? Deliver(*data)
+               ? Deliver(data)
                : absl::InvalidArgumentError(absl::StrCat("--at needs a repository, and ",
                                                          args_.sources.front(), " is none"));
   }
@@ -197,18 +195,16 @@ class RestoreRun {
                        .needs_record = !options_.without_config && args_.to_rdb.empty(),
                        .now_ms = absl::ToUnixMillis(cli_.environment.now())};
     if (args_.at != kLatest) {
-      const absl::StatusOr<int64_t> moment = backup::ParseMoment(args_.at, cli_.environment.now());
-      if (!moment.ok()) return moment.status();
+      ASSIGN_OR_RETURN(const int64_t moment, backup::ParseMoment(args_.at, cli_.environment.now()));
       if (!fetch.full_folder.empty())
         return absl::InvalidArgumentError("a full backup has only one moment, so leave out --at");
-      fetch.at_ms = *moment;
+      fetch.at_ms = moment;
     }
     const auto show = [this](uint64_t bytes) { line_.Show("reading: " + HumanBytes(bytes)); };
     return WithWorkbench(unpack, cli_.environment, show, [&](Workbench& bench) {
-      const absl::StatusOr<FetchedBackup> fetched = FetchBackup(bench, fetch);
-      if (!fetched.ok()) return fetched.status();
-      DescribeMoment(*fetched, &out_);
-      return Deliver(fetched->data);
+      ASSIGN_OR_RETURN(const FetchedBackup fetched, FetchBackup(bench, fetch));
+      DescribeMoment(fetched, &out_);
+      return Deliver(fetched.data);
     });
   }
 

@@ -7,6 +7,7 @@
 #include "admin/store/aws_settings.h"
 #include "admin/store/s3_bucket.h"
 #include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -36,9 +37,8 @@ absl::StatusOr<backup::StoreOptions> WithAwsSettings(backup::StoreOptions option
           : backup::AwsSettings::Load(options, environment.getenv);
   if (!aws.ok()) return aws.status();
   // Only the nodes can judge the region, because they may have an endpoint of their own.
-  const absl::StatusOr<backup::S3Bucket> bucket = backup::FindBucket(*aws, /*region=*/"");
-  if (!bucket.ok()) return bucket.status();
-  if (!changes) WarnOfLocalSettings(*aws, bucket->url, environment);
+  ASSIGN_OR_RETURN(const backup::S3Bucket bucket, backup::FindBucket(*aws, /*region=*/""));
+  if (!changes) WarnOfLocalSettings(*aws, bucket.url, environment);
   options.s3_endpoint = aws->S3Endpoint();
   options.s3_region = aws->Region();
   options.s3_addressing = aws->Addressing();
@@ -50,24 +50,23 @@ absl::StatusOr<backup::StoreOptions> WithAwsSettings(backup::StoreOptions option
 absl::Status AddS3Directives(const backup::StoreOptions& options, Recording::Settings current,
                              bool changes, const CliEnvironment& environment,
                              Recording::Settings* settings) {
-  absl::StatusOr<backup::StoreOptions> store = WithAwsSettings(options, changes, environment);
-  if (!store.ok()) return store.status();
+  ASSIGN_OR_RETURN(backup::StoreOptions store, WithAwsSettings(options, changes, environment));
   const auto set = [&](const char* name, const std::string& value) {
     SetOption(name, value, changes, settings);
   };
-  set("backup-s3-endpoint", store->s3_endpoint);
-  set("backup-s3-region", store->s3_region);
-  set("backup-s3-credentials-file", PathForNodes(store->s3_credentials_file));
-  set("backup-s3-ca-file", PathForNodes(store->s3_ca_file));
+  set("backup-s3-endpoint", store.s3_endpoint);
+  set("backup-s3-region", store.s3_region);
+  set("backup-s3-credentials-file", PathForNodes(store.s3_credentials_file));
+  set("backup-s3-ca-file", PathForNodes(store.s3_ca_file));
 
   // A node of release c9ba4b86 lacks the directives below, and refuses even to reset them.
   if (!current.empty() && !current.contains("backup-s3-addressing"))
-    store->s3_addressing = options.s3_addressing;
-  for (const auto& [name, value] : {std::pair("backup-s3-profile", store->s3_profile),
-                                    {"backup-s3-addressing", store->s3_addressing},
-                                    {"backup-s3-proxy", store->s3_proxy},
-                                    {"backup-s3-sse", store->s3_sse},
-                                    {"backup-s3-sse-kms-key-id", store->s3_sse_kms_key_id}}) {
+    store.s3_addressing = options.s3_addressing;
+  for (const auto& [name, value] : {std::pair("backup-s3-profile", store.s3_profile),
+                                    {"backup-s3-addressing", store.s3_addressing},
+                                    {"backup-s3-proxy", store.s3_proxy},
+                                    {"backup-s3-sse", store.s3_sse},
+                                    {"backup-s3-sse-kms-key-id", store.s3_sse_kms_key_id}}) {
     if (!value.empty() || !current[name].value_or("").empty()) set(name, value);
   }
   return absl::OkStatus();

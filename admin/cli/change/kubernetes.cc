@@ -7,6 +7,7 @@
 
 #include "absl/strings/ascii.h"
 #include "admin/http/https_get.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -43,23 +44,21 @@ absl::StatusOr<ApiJson> Get(const KubernetesAccess& access, const std::string& p
     return absl::FailedPreconditionError(
         "KUBERNETES_SERVICE_HOST or KUBERNETES_SERVICE_PORT is not set: run this command in a pod");
   }
-  const absl::StatusOr<std::string> token = ReadAccountFile(access, "token");
-  if (!token.ok()) return token.status();
-  const absl::StatusOr<HttpsReply> reply = HttpsGet({.host = *host,
+  ASSIGN_OR_RETURN(const std::string token, ReadAccountFile(access, "token"));
+  ASSIGN_OR_RETURN(const HttpsReply reply, HttpsGet({.host = *host,
                                                      .port = *port,
                                                      .path = path,
-                                                     .bearer_token = *token,
+                                                     .bearer_token = token,
                                                      .ca_file = access.folder + "/ca.crt",
-                                                     .timeout = access.timeout});
-  if (!reply.ok()) return reply.status();
-  const std::string answer = StrCat("the API server answers GET ", path, " with ", reply->status);
-  if (reply->status == 404) return absl::NotFoundError(answer);
-  if (reply->status == 401 || reply->status == 403) {
+                                                     .timeout = access.timeout}));
+  const std::string answer = StrCat("the API server answers GET ", path, " with ", reply.status);
+  if (reply.status == 404) return absl::NotFoundError(answer);
+  if (reply.status == 401 || reply.status == 403) {
     return absl::PermissionDeniedError(
         StrCat(answer, ": allow the pod's service account to get that object"));
   }
-  if (reply->status != 200) return absl::UnavailableError(answer);
-  ApiJson object = ApiJson::parse(reply->body, nullptr, /*allow_exceptions=*/false);
+  if (reply.status != 200) return absl::UnavailableError(answer);
+  ApiJson object = ApiJson::parse(reply.body, nullptr, /*allow_exceptions=*/false);
   if (!object.is_object()) return absl::UnavailableError(StrCat(answer, ", but not with JSON"));
   return object;
 }
@@ -81,26 +80,23 @@ bool IsInt32(const ApiJson& value) { return value.is_number_unsigned() && value 
 
 absl::StatusOr<uint32_t> ReadOrdinalLimit(const KubernetesAccess& access,
                                           const std::string& stateful_set) {
-  if (absl::Status named = CheckName(stateful_set); !named.ok()) return named;
-  const absl::StatusOr<std::string> space = ReadAccountFile(access, "namespace");
-  if (!space.ok()) return space.status();
-  const absl::StatusOr<ApiJson> set =
-      Get(access, StrCat("/apis/apps/v1/namespaces/", *space, "/statefulsets/", stateful_set));
-  if (!set.ok()) return set.status();
-  const ApiJson replicas = At(*set, {"spec", "replicas"});
-  const ApiJson start = At(*set, {"spec", "ordinals", "start"});
+  RETURN_IF_ERROR(CheckName(stateful_set));
+  ASSIGN_OR_RETURN(const std::string space, ReadAccountFile(access, "namespace"));
+  ASSIGN_OR_RETURN(const ApiJson set, Get(access, StrCat("/apis/apps/v1/namespaces/", space,
+                                                         "/statefulsets/", stateful_set)));
+  const ApiJson replicas = At(set, {"spec", "replicas"});
+  const ApiJson start = At(set, {"spec", "ordinals", "start"});
   if (!IsInt32(replicas) || !(start.is_null() || IsInt32(start))) {
     return absl::UnavailableError(StrCat("the StatefulSet ", stateful_set, " has no valid size"));
   }
-  if (replicas == 0 || !At(*set, {"metadata", "deletionTimestamp"}).is_null()) return 0;
+  if (replicas == 0 || !At(set, {"metadata", "deletionTimestamp"}).is_null()) return 0;
   return replicas.get<uint32_t>() + (start.is_null() ? 0 : start.get<uint32_t>());
 }
 
 absl::StatusOr<std::string> ReadZone(const KubernetesAccess& access, const std::string& node) {
-  if (absl::Status named = CheckName(node); !named.ok()) return named;
-  const absl::StatusOr<ApiJson> object = Get(access, StrCat("/api/v1/nodes/", node));
-  if (!object.ok()) return object.status();
-  const ApiJson zone = At(*object, {"metadata", "labels", "topology.kubernetes.io/zone"});
+  RETURN_IF_ERROR(CheckName(node));
+  ASSIGN_OR_RETURN(const ApiJson object, Get(access, StrCat("/api/v1/nodes/", node)));
+  const ApiJson zone = At(object, {"metadata", "labels", "topology.kubernetes.io/zone"});
   if (zone.is_null()) return "";
   if (zone.is_string() && IsPlain(zone.get<std::string>())) return zone.get<std::string>();
   return absl::UnavailableError(StrCat("the zone label of the node ", node, " is malformed"));

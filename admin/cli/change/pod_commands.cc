@@ -17,6 +17,7 @@
 #include "admin/session/advice.h"
 #include "admin/session/choose.h"
 #include "admin/session/cluster_client.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -37,9 +38,8 @@ struct PodStopArguments {
 absl::StatusOr<bool> ScaleDown(AdminClient& client, uint32_t ordinal_limit) {
   wire::ScaleDownRequest request;
   request.set_ordinal_limit(ordinal_limit);
-  const auto reply = client.Call<wire::ScaleDownReply>(request);
-  if (!reply.ok()) return reply.status();
-  return reply->left();
+  ASSIGN_OR_RETURN(const auto reply, client.Call<wire::ScaleDownReply>(request));
+  return reply.left();
 }
 
 absl::Status TakeOver(const ClusterClient& cluster, const wire::Node& replica) {
@@ -94,12 +94,11 @@ int PodStop(const Invocation& cli, const PodStopArguments& args) {
   if (DryRun run; cli.dry_run)
     return run.Show(cli, RehearsePodStop(*ordinal, environment.read_limit(), cluster, &run));
   return cli.ShowProgress([&](const AdminClient::OnProgress& on_progress) {
-    const auto result = PrepareToStop(*ordinal, args.linger, environment);
-    if (!result.ok()) return result.status();
+    ASSIGN_OR_RETURN(const auto result, PrepareToStop(*ordinal, args.linger, environment));
     if (const wire::Node* const self = SelfOf(cluster.status())) ExcuseReplica(cluster, *self);
     wire::Progress done;
     SetPhase(Phase::kDone, &done);
-    done.set_text(*result);
+    done.set_text(result);
     done.set_finished(true);
     on_progress(done);
     return absl::OkStatus();

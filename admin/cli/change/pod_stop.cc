@@ -6,6 +6,7 @@
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
 #include "admin/view/poll.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -41,9 +42,8 @@ Fate FateOfMember(uint32_t limit) { return limit == 0 ? Fate::kAllPodsStop : Fat
 // The member stays if the pod is within the StatefulSet's size, or if the size has grown again. The
 // wait has no bound of its own, because the pod's grace period ends it.
 absl::StatusOr<Fate> Leave(uint32_t ordinal, const PodStopEnvironment& env) {
-  const absl::StatusOr<uint32_t> first = AwaitLimit(env);
-  if (!first.ok()) return first.status();
-  uint32_t limit = *first;
+  ASSIGN_OR_RETURN(const uint32_t first, AwaitLimit(env));
+  uint32_t limit = first;
   absl::Time read_at = env.now();
   absl::Time heard_at = read_at;
   const auto is_beyond = [&] { return limit != 0 && ordinal >= limit; };
@@ -86,9 +86,8 @@ absl::StatusOr<std::string> HandOver(const PodStopEnvironment& env) {
   absl::Status last = absl::DeadlineExceededError("no replica has a copy yet");
   std::string successor;
   for (Poll poll(env, kNodePatience, kPoll); poll.Next();) {
-    const absl::StatusOr<wire::ClusterStatus> status = env.status();
-    if (!status.ok()) return status.status();
-    const auto& nodes = status->nodes();
+    ASSIGN_OR_RETURN(const wire::ClusterStatus status, env.status());
+    const auto& nodes = status.nodes();
     const auto self = std::find_if(nodes.begin(), nodes.end(), std::mem_fn(&wire::Node::myself));
     if (self == nodes.end() || !IsPrimary(*self)) {
       return successor.empty() ? "The node is not a primary, and stays a member."
@@ -98,10 +97,10 @@ absl::StatusOr<std::string> HandOver(const PodStopEnvironment& env) {
       return IsReplica(node) && node.shard() == self->shard() && IsOnline(node) &&
              !node.lacks_module();
     });
-    if (!has_replica || status->remembered()) {
+    if (!has_replica || status.remembered()) {
       return "No replica can take over. The node stays a member and a primary.";
     }
-    const wire::Node* const replica = BestReplica(*status, self->shard());
+    const wire::Node* const replica = BestReplica(status, self->shard());
     if (replica == nullptr || LinkOf(*replica) != LinkState::kUp) continue;
     successor = AddressText(*replica);
     last = env.take_over(*replica);

@@ -16,6 +16,7 @@
 #include "admin/console/load_json.h"
 #include "admin/load/totals.h"
 #include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -33,7 +34,7 @@ Report GatherGreatest(MemberPorts& ports, int count, Amount amount, Ask ask) {
   std::mutex mutex;
   ports.ForEachWithProgress([&](MemberPorts::Member& member, size_t) {
     Report report;
-    if (absl::Status asked = ask(member, &report); !asked.ok()) return asked;
+    RETURN_IF_ERROR(ask(member, &report));
     const std::lock_guard<std::mutex> lock(mutex);
     all.total += report.total;
     for (auto& row : report.rows) all.rows.emplace_back(std::move(row)).node = member.name;
@@ -50,10 +51,9 @@ struct ListArguments {
 };
 
 absl::Status AskSlowLog(MemberPorts::Member& member, int count, SlowReport* report) {
-  const absl::StatusOr<node::ReplyValue> reply =
-      member.Ask({"SLOWLOG", "GET", absl::StrCat(count)});
-  if (!reply.ok()) return reply.status();
-  for (const node::ReplyValue& entry : reply->elements) {
+  ASSIGN_OR_RETURN(const node::ReplyValue reply,
+                   member.Ask({"SLOWLOG", "GET", absl::StrCat(count)}));
+  for (const node::ReplyValue& entry : reply.elements) {
     const std::vector<node::ReplyValue>& fields = entry.elements;
     if (fields.size() < 6) return absl::DataLossError(member.name + ": its slow log is malformed");
     SlowCommand& row = report->rows.emplace_back(

@@ -7,6 +7,7 @@
 #include "absl/strings/numbers.h"
 #include "admin/cli/view/standalone_status.h"
 #include "slots/base/plain_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::admin {
@@ -31,28 +32,25 @@ absl::StatusOr<RespClient> OpenStandalone(const HostPort& node, const ConnectOpt
 
 absl::StatusOr<wire::ClusterStatus> SurveyStandalone(const HostPort& node,
                                                      const ConnectOptions& options) {
-  absl::StatusOr<RespClient> client = OpenStandalone(node, options);
-  if (!client.ok()) return client.status();
-  const auto info = AskStandalone(node, *client, {"INFO", "ALL"});
-  if (!info.ok()) return info.status();
+  ASSIGN_OR_RETURN(RespClient client, OpenStandalone(node, options));
+  ASSIGN_OR_RETURN(const auto info, AskStandalone(node, client, {"INFO", "ALL"}));
   // A monitoring user may lack CONFIG. The directive then counts as not set.
-  const auto setting = AskStandalone(node, *client, {"CONFIG", "GET", "min-replicas-to-write"});
+  const auto setting = AskStandalone(node, client, {"CONFIG", "GET", "min-replicas-to-write"});
   uint64_t min_replicas = 0;
   const bool known = setting.ok() && setting->elements.size() == 2 &&
                      absl::SimpleAtoi(setting->elements[1].text, &min_replicas);
-  return StandaloneStatus(node, ValidText(info->text), known ? min_replicas : 0);
+  return StandaloneStatus(node, ValidText(info.text), known ? min_replicas : 0);
 }
 
 absl::Status ReadStandaloneLog(const HostPort& node, const wire::LogsRequest& request,
                                const ConnectOptions& options, const CliEnvironment& environment,
                                absl::FunctionRef<bool(const wire::LogLine&)> on_line) {
-  absl::StatusOr<RespClient> client = OpenStandalone(node, options);
-  if (!client.ok()) return client.status();
+  ASSIGN_OR_RETURN(RespClient client, OpenStandalone(node, options));
   int64_t after = 0;
   for (int64_t count = request.lines();; count = INT64_MAX) {
-    const auto reply = AskStandalone(node, *client, {"SERVERLOG", StrCat(count), StrCat(after)});
-    if (!reply.ok()) return reply.status();
-    for (const node::ReplyValue& entry : reply->elements) {
+    ASSIGN_OR_RETURN(const auto reply,
+                     AskStandalone(node, client, {"SERVERLOG", StrCat(count), StrCat(after)}));
+    for (const node::ReplyValue& entry : reply.elements) {
       if (entry.elements.size() < 4) continue;
       after = entry.elements[0].integer;
       wire::LogLine line;

@@ -185,10 +185,9 @@ Subcommand UnblockCommand() {
 absl::Status WatchMember(const Invocation& cli, const LiveArguments& args, int64_t* seen) {
   ASSIGN_OR_RETURN(auto cluster, ClusterClient::OpenAnyNode(cli.connect, cli.environment));
   for (;;) {
-    const auto status = SurveyCluster(cluster, cli.connect, cli.environment);
-    if (!status.ok()) return status.status();
-    if (cli.json) cli.environment.out(StatusJson(*status));
-    if (!cli.json) ShowLook(cli, *seen, StatusText(*status, cli.terminal_width()));
+    ASSIGN_OR_RETURN(const auto status, SurveyCluster(cluster, cli.connect, cli.environment));
+    if (cli.json) cli.environment.out(StatusJson(status));
+    if (!cli.json) ShowLook(cli, *seen, StatusText(status, cli.terminal_width()));
     if (++*seen == args.count) return absl::OkStatus();
     cli.environment.sleep(args.interval);
     RETURN_IF_ERROR(cluster.Refresh());

@@ -6,6 +6,7 @@
 #include "absl/cleanup/cleanup.h"
 #include "admin/backup/replay_log.h"
 #include "admin/repository/stored_file.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node::backup_sim {
@@ -29,9 +30,8 @@ absl::StatusOr<Data> Replay(backup::Repository& repository, const backup::Restor
   for (const backup::ShardLog::Step& step : part.log->StepsOf(part.cut)) {
     const std::string name =
         StrCat(backup::ShardFolders(part.log->shard()).log, "/", step.segment.Name());
-    const absl::StatusOr<std::string> bytes = repository.Get(name);
-    if (!bytes.ok()) return bytes.status();
-    const std::optional<std::string> commands = log.Take(step, *bytes);
+    ASSIGN_OR_RETURN(const std::string bytes, repository.Get(name));
+    const std::optional<std::string> commands = log.Take(step, bytes);
     if (!commands.has_value()) return repository.Malformed(name);
     ApplyCommands(*commands, &data);
   }
@@ -65,10 +65,9 @@ absl::StatusOr<BackupModel::Restored> BackupModel::Restore(
   if (!repository.ok()) return repository.status();
   Restored restored;
   for (const backup::RestorePlan::Part& part : plan->parts) {
-    const absl::StatusOr<Data> data = Replay(*repository, part);
-    if (!data.ok()) return data.status();
+    ASSIGN_OR_RETURN(const Data data, Replay(*repository, part));
     part.slots.ForEach([&](slots::Slot slot) {
-      restored.data[slot] = (*data)[slot];
+      restored.data[slot] = data[slot];
       restored.ms[slot] = part.cut.ms;
     });
   }

@@ -8,6 +8,7 @@
 #include "node/replication/stream_tap.h"
 #include "node/resp/numbers.h"
 #include "node/resp/request_text.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node::backup_sim {
@@ -182,24 +183,21 @@ absl::Status SimRecorder::Work() {
   backup::Repository& repository = *repository_;
   absl::Status status = UploadSpool(repository);
   if (audit_.has_value() && site_.Chance(80)) {
-    const absl::StatusOr<backup::Audit> audit = RunAudit(repository, *audit_);
-    if (!audit.ok()) return audit.status();
-    results_.audit = *audit;
+    ASSIGN_OR_RETURN(const backup::Audit audit, RunAudit(repository, *audit_));
+    results_.audit = audit;
     audit_.reset();
   }
   status.Update(UploadBase(repository));
   if (background_audit_.has_value() && site_.Chance(80)) {
-    const absl::StatusOr<backup::Audit> background_audit =
-        backup::AuditFully(repository, *background_audit_);
-    if (!background_audit.ok()) return background_audit.status();
-    results_.background_audit = *background_audit;
+    ASSIGN_OR_RETURN(const backup::Audit background_audit,
+                     backup::AuditFully(repository, *background_audit_));
+    results_.background_audit = background_audit;
     background_audit_.reset();
   }
   if (!pruning_.has_value() || site_.Chance(90)) return status;
-  const auto expired = backup::FindExpired(repository, *pruning_);
-  if (!expired.ok()) return expired.status();
+  ASSIGN_OR_RETURN(const auto expired, backup::FindExpired(repository, *pruning_));
   pruning_.reset();
-  if (!expired->names.empty()) site_.prune(expired->names);
+  if (!expired.names.empty()) site_.prune(expired.names);
   return status;
 }
 
@@ -209,8 +207,7 @@ absl::Status SimRecorder::UploadSpool(backup::Repository& repository) {
     const SpoolFile& file = disk_.spool.front();
     for (const backup::SegmentContent& content :
          backup::SplitIntoSegments(file.bytes, file.begin)) {
-      if (absl::Status stored = backup::StoreSegment(repository, content); !stored.ok())
-        return stored;
+      RETURN_IF_ERROR(backup::StoreSegment(repository, content));
       results_.uploaded.push_back(content.segment);
     }
   }
@@ -222,7 +219,7 @@ absl::Status SimRecorder::UploadBase(backup::Repository& repository) {
   backup::Base& base = *base_;
   if (base.manifest.file.pieces == 0)
     return backup::AppendPiece(repository, base_bytes_, &base.manifest.file);
-  if (absl::Status stored = backup::StoreManifest(repository, base); !stored.ok()) return stored;
+  RETURN_IF_ERROR(backup::StoreManifest(repository, base));
   results_.stored_base = base.name;
   base_.reset();
   return absl::OkStatus();
@@ -231,12 +228,11 @@ absl::Status SimRecorder::UploadBase(backup::Repository& repository) {
 absl::StatusOr<backup::Audit> SimRecorder::RunAudit(backup::Repository& repository,
                                                     const backup::AuditRequest& request) {
   if (!site_.old.trusts_uploads) return auditor_.Run(repository, request);
-  const auto bases = repository.List(backup::ShardFolders(request.shard).bases);
-  if (!bases.ok()) return bases.status();
+  ASSIGN_OR_RETURN(const auto bases, repository.List(backup::ShardFolders(request.shard).bases));
   const backup::Segment& last = request.uploaded.back();
   backup::Audit audit{.own = {last.run}, .restorable_ms = last.last_ms};
   if (machine_.state() != nullptr) audit.shards = machine_.state()->shards;
-  for (const std::string& name : *bases)
+  for (const std::string& name : bases)
     audit.base = std::max(audit.base, backup::BaseName::Parse(name));
   return audit;
 }

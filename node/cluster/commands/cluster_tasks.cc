@@ -13,6 +13,7 @@
 #include "node/engine/flush.h"
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/hash_slot.h"
 
@@ -55,13 +56,10 @@ absl::StatusOr<const slots::ShardInfo*> SourceOf(const ClusterState& state, cons
 
 absl::StatusOr<ledger::MovePlanned> PlanImport(ClusterState& state, const SlotSet& slots,
                                                const ledger::PlanId& plan) {
-  const absl::StatusOr<const slots::ShardInfo*> source = SourceOf(state, slots);
-  if (!source.ok()) return source.status();
-  const absl::StatusOr<ledger::MoveSide> from = SideOfMove(state, (*source)->id);
-  if (!from.ok()) return from.status();
-  const absl::StatusOr<ledger::MoveSide> to = SideOfMove(state, state.self_shard()->id);
-  if (!to.ok()) return to.status();
-  return ledger::MovePlanned{plan, slots, *from, *to};
+  ASSIGN_OR_RETURN(const slots::ShardInfo* const source, SourceOf(state, slots));
+  ASSIGN_OR_RETURN(const ledger::MoveSide from, SideOfMove(state, source->id));
+  ASSIGN_OR_RETURN(const ledger::MoveSide to, SideOfMove(state, state.self_shard()->id));
+  return ledger::MovePlanned{plan, slots, from, to};
 }
 
 // CLUSTER MIGRATION IMPORT first last [first last ...]: the move's id.

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "node/cluster/control/questions.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -48,10 +49,9 @@ void WarnIfUnsaved(const absl::Status& disk, ControlOutput* out) {
 absl::Status BusSecret::Open(SecretFile* file, std::function<std::string()> make_secret,
                              ControlOutput* out) {
   if (file == nullptr) return absl::OkStatus();
-  absl::StatusOr<AgreedSecret> secret = file->Load();
-  if (!secret.ok()) return secret.status();
-  out->secret = reported_ = *secret;
-  agreement_.emplace(*file, *std::move(secret), std::move(make_secret));
+  ASSIGN_OR_RETURN(AgreedSecret secret, file->Load());
+  out->secret = reported_ = secret;
+  agreement_.emplace(*file, std::move(secret), std::move(make_secret));
   return absl::OkStatus();
 }
 

@@ -6,6 +6,7 @@
 #include "node/cluster/control/node_record.h"
 #include "node/cluster/link/library_digest.h"
 #include "slots/base/check.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/encoding.h"
 
@@ -106,11 +107,10 @@ bool ConfigFile::Replay(std::string_view frame, bool is_first) {
 }
 
 absl::Status ConfigFile::Remember(std::string change) {
-  const absl::StatusOr<ConfigChange> decoded = DecodeConfigChange(change);
-  if (!decoded.ok()) return decoded.status();
+  ASSIGN_OR_RETURN(const ConfigChange decoded, DecodeConfigChange(change));
   const ledger::ConfigDigest digest = LibraryDigestOf(change);
   std::erase_if(staged_, [&digest](const Change& known) { return known.digest == digest; });
-  staged_.push_back({decoded->parent, digest, std::move(change)});
+  staged_.push_back({decoded.parent, digest, std::move(change)});
   size_t bytes = 0;
   for (const Change& staged : staged_) bytes += staged.bytes.size();
   while (staged_.size() > kStagedMax || (bytes > kStagedBytesMax && staged_.size() > 1)) {

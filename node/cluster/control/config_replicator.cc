@@ -6,6 +6,7 @@
 #include "node/cluster/link/decision_status.h"
 #include "node/cluster/link/library_digest.h"
 #include "node/cluster/link/rotated_secret.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/slot_map.h"
 
@@ -26,10 +27,9 @@ absl::Status NotStored() {
 
 absl::Status ConfigReplicator::Open(const Location& location,
                                     std::function<std::string()> make_secret) {
-  absl::StatusOr<std::unique_ptr<ConfigFile>> file =
-      ConfigFile::Open(location.folder, location.name);
-  if (!file.ok()) return file.status();
-  file_ = *std::move(file);
+  ASSIGN_OR_RETURN(std::unique_ptr<ConfigFile> file,
+                   ConfigFile::Open(location.folder, location.name));
+  file_ = std::move(file);
   make_secret_ = std::move(make_secret);
   state_.stored = file_->config();
   state_.as_of = file_->version();
@@ -161,10 +161,9 @@ absl::Status ConfigReplicator::OnRpcRequest(const Own& own, const RpcRequest& in
 absl::StatusOr<std::string> ConfigReplicator::AnswerStage(const ConfigMessage& request,
                                                           absl::Status* disk) {
   if (request.changes.size() != 1) return absl::InvalidArgumentError("one change is expected");
-  const absl::StatusOr<ConfigChange> change = DecodeConfigChange(request.changes[0]);
-  if (!change.ok()) return change.status();
+  ASSIGN_OR_RETURN(const ConfigChange change, DecodeConfigChange(request.changes[0]));
   const bool builds =
-      change->parent.is_zero() ? file_->config()->empty() : file_->CanReach(change->parent);
+      change.parent.is_zero() ? file_->config()->empty() : file_->CanReach(change.parent);
   if (!builds) return absl::FailedPreconditionError("this node has another state");
   *disk = file_->Stage(request.changes[0]);
   if (disk->ok()) *disk = file_->Sync();

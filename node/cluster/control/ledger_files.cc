@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "slots/base/status_macros.h"
 #include "slots/ledger/ledger_driver.h"
 
 namespace slotmesh::node {
@@ -13,7 +14,7 @@ absl::StatusOr<std::unique_ptr<ledger::Ledger>> LedgerFiles::Open(
   auto opened = ledger::OpenLedger(options, log, storage_, now, random, notes);
   if (!opened.ok() || (*opened)->log() == log) return opened;
   // The node crashed after it saved the new log's id and before it discarded the old log.
-  if (absl::Status status = storage_.Discard(); !status.ok()) return status;
+  RETURN_IF_ERROR(storage_.Discard());
   return ledger::OpenLedger(options, log, storage_, now, random, notes);
 }
 
@@ -35,7 +36,7 @@ absl::Status LedgerFiles::Store(ledger::Ledger& ledger, absl::Time now, ledger::
   for (;;) {
     for (ledger::Persist& persist : std::exchange(out->persists, {})) Merge(std::move(persist));
     if (!writing_.has_value() && unwritten_.has_value()) {
-      if (absl::Status status = storage_.Write(*unwritten_); !status.ok()) return status;
+      RETURN_IF_ERROR(storage_.Write(*unwritten_));
       writing_ = Batch{unwritten_->id, queue_.ledger_end()};
       unwritten_.reset();
     }
@@ -73,7 +74,7 @@ absl::StatusOr<ledger::ServerRecord> LedgerFiles::Recover(const slots::LogId& lo
   writing_.reset();
   unwritten_.reset();
   const ledger::Persist& first = recovery.persist;
-  if (absl::Status status = storage_.Replace(recovery.server, first); !status.ok()) return status;
+  RETURN_IF_ERROR(storage_.Replace(recovery.server, first));
   return ledger::ServerRecord{recovery.server, log, first.hard, first.snapshot, first.entries};
 }
 

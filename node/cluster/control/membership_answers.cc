@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "node/cluster/control/membership_machine.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/ledger/protocol_in_use.h"
 
@@ -19,10 +20,9 @@ MembershipOrders MembershipMachine::OnRpcRequest(const ControlFacts& facts,
 
 absl::StatusOr<std::string> MembershipMachine::AnswerHello(const ControlFacts& facts,
                                                            const std::string& payload) {
-  const absl::StatusOr<HelloRequest> request = DecodeHelloRequest(payload);
-  if (!request.ok()) return request.status();
+  ASSIGN_OR_RETURN(const HelloRequest request, DecodeHelloRequest(payload));
   // A caller of the same log only checks this node's address, so it needs no map.
-  if (request->log != facts.log) {
+  if (request.log != facts.log) {
     if (facts.map.version().log.is_zero()) {
       return absl::UnavailableError("this node knows nothing of its cluster yet");
     }
@@ -34,11 +34,11 @@ absl::StatusOr<std::string> MembershipMachine::AnswerHello(const ControlFacts& f
   hello.log = facts.log;
   hello.created = view.created;
   hello.sequence = view.map.version.sequence;
-  hello.member = view.BootOf(request->node) != 0;
-  hello.joined = view.HasJoined(request->log);
-  hello.takes_seal = request->sealed_into == hello.log || view.HasJoined(request->sealed_into) ||
-                     HasEnded(request->sealed_into);
-  hello.ended = HasEnded(request->log);
+  hello.member = view.BootOf(request.node) != 0;
+  hello.joined = view.HasJoined(request.log);
+  hello.takes_seal = request.sealed_into == hello.log || view.HasJoined(request.sealed_into) ||
+                     HasEnded(request.sealed_into);
+  hello.ended = HasEnded(request.log);
   hello.decides = facts.has_majority && !facts.local.has_unowned_keys;
   hello.bare = IsBare(facts);
   hello.has_keys = facts.local.has_keys;
@@ -48,17 +48,16 @@ absl::StatusOr<std::string> MembershipMachine::AnswerHello(const ControlFacts& f
 
 absl::StatusOr<std::string> MembershipMachine::AnswerMeet(absl::Time now,
                                                           const std::string& payload) {
-  const absl::StatusOr<MeetRequest> request = DecodeMeetRequest(payload);
-  if (!request.ok()) return request.status();
-  if (!request->wanted.is_zero() && request->wanted != record_.id) {
+  ASSIGN_OR_RETURN(const MeetRequest request, DecodeMeetRequest(payload));
+  if (!request.wanted.is_zero() && request.wanted != record_.id) {
     return absl::FailedPreconditionError("another node is meant");
   }
-  if (request->only_follow) {
-    search_.Verify(request->address);
+  if (request.only_follow) {
+    search_.Verify(request.address);
   } else {
     ++meets_received_;
   }
-  const absl::Status accepted = join_.Meet(request->address, request->only_follow, now);
+  const absl::Status accepted = join_.Meet(request.address, request.only_follow, now);
   if (!accepted.ok()) return accepted;
   return std::string();
 }

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "slots/base/status_macros.h"
+
 namespace slotmesh::node {
 namespace {
 
@@ -18,10 +20,9 @@ LibraryReplicator::Own ReplicatorInputOf(const ControlFacts& facts) {
 
 absl::StatusOr<std::unique_ptr<ReplicatedLibraries>> ReplicatedLibraries::Open(
     ledger::LogDisk& folder, absl::BitGenRef random, uint64_t& last_ask, ControlOutput* out) {
-  absl::StatusOr<std::unique_ptr<LibraryStore>> store = LibraryStore::Open(folder, &out->notes);
-  if (!store.ok()) return store.status();
+  ASSIGN_OR_RETURN(std::unique_ptr<LibraryStore> store, LibraryStore::Open(folder, &out->notes));
   return std::unique_ptr<ReplicatedLibraries>(
-      new ReplicatedLibraries(*std::move(store), random, last_ask));
+      new ReplicatedLibraries(std::move(store), random, last_ask));
 }
 
 bool ReplicatedLibraries::Handles(std::string_view method) {

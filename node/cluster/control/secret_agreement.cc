@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "node/acl/password.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -346,26 +347,25 @@ void SecretAgreement::NotifyLeader(const Own& own, absl::Time now, uint64_t* nex
 absl::StatusOr<std::string> SecretAgreement::AnswerRequest(const Own& own, absl::Time now,
                                                            std::string_view payload, bool pinned,
                                                            absl::Status* disk) {
-  const absl::StatusOr<SecretRequest> request = DecodeSecretRequest(payload);
-  if (!request.ok()) return request.status();
-  if (!IsUsable({request->secret, false})) return absl::InvalidArgumentError("a secret too short");
-  if (request->log != own.log) return absl::AbortedError("this node is of another cluster");
-  if (request->wanted) wanted_until_ = now + kWantedFor;
-  if (!secret_.required && !request->secret.empty()) {
-    const AgreedSecret offered{.secret = request->secret, .pinned = pinned};
+  ASSIGN_OR_RETURN(const SecretRequest request, DecodeSecretRequest(payload));
+  if (!IsUsable({request.secret, false})) return absl::InvalidArgumentError("a secret too short");
+  if (request.log != own.log) return absl::AbortedError("this node is of another cluster");
+  if (request.wanted) wanted_until_ = now + kWantedFor;
+  if (!secret_.required && !request.secret.empty()) {
+    const AgreedSecret offered{.secret = request.secret, .pinned = pinned};
     if (Replaces(offered, secret_)) {
       *disk = Take(offered);
       if (!disk->ok()) return *disk;
       mine_is_better_ = false;
     } else {
-      mine_is_better_ = request->secret != secret_.secret;
+      mine_is_better_ = request.secret != secret_.secret;
     }
   }
-  const bool same_text = request->secret == secret_.secret;
-  const bool same = request->secret.empty() ? !secret_.secret.empty() &&
-                                                  request->digest == HashOfPassword(secret_.secret)
-                                            : same_text;
-  if (request->require && same) {
+  const bool same_text = request.secret == secret_.secret;
+  const bool same = request.secret.empty() ? !secret_.secret.empty() &&
+                                                 request.digest == HashOfPassword(secret_.secret)
+                                           : same_text;
+  if (request.require && same) {
     *disk = Take({secret_.secret, true});
     if (!disk->ok()) return *disk;
   }
@@ -436,11 +436,10 @@ void SecretAgreement::AskToMeet(const Own& own, absl::Time now, uint64_t* next_a
 absl::StatusOr<std::string> SecretAgreement::AnswerIntroduction(const Own& own,
                                                                 std::string_view payload,
                                                                 bool proven, absl::Status* disk) {
-  const absl::StatusOr<Introduction> asker = DecodeIntroduction(payload);
-  if (!asker.ok()) return asker.status();
-  if (!IsUsable(asker->secret)) return absl::InvalidArgumentError("a secret too short");
-  const bool member = asker->log == own.log;
-  const bool missed_it = member && asker->secret.required && !secret_.required;
+  ASSIGN_OR_RETURN(const Introduction asker, DecodeIntroduction(payload));
+  if (!IsUsable(asker.secret)) return absl::InvalidArgumentError("a secret too short");
+  const bool member = asker.log == own.log;
+  const bool missed_it = member && asker.secret.required && !secret_.required;
   // A restarted member that has missed the secret gets no view until it has the secret.
   if (own.view->members.empty() && !missed_it) {
     return absl::UnavailableError("this node knows nothing of its cluster yet");
@@ -449,9 +448,9 @@ absl::StatusOr<std::string> SecretAgreement::AnswerIntroduction(const Own& own,
     return absl::UnauthenticatedError("this node's bus asks for the cluster secret");
   }
   const bool yields =
-      member ? missed_it : IsAlone(own) && (!asker->alone || IsBetter(asker->secret, secret_));
+      member ? missed_it : IsAlone(own) && (!asker.alone || IsBetter(asker.secret, secret_));
   if (yields) {
-    *disk = Take(asker->secret.required ? asker->secret : AgreedSecret{secret_.secret, false});
+    *disk = Take(asker.secret.required ? asker.secret : AgreedSecret{secret_.secret, false});
     if (!disk->ok()) return *disk;
   }
   return Encode(

@@ -7,6 +7,7 @@
 #include "node/cluster/driver/node_folders.h"
 #include "node/cluster/driver/nodes_conf_start.h"
 #include "node/config/seed_address.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::node {
 namespace {
@@ -70,24 +71,22 @@ ControlNode::Files NodeDirectory::MakeFiles() {
 
 absl::Status NodeDirectory::OpenNodesConf(const Options& options, Log& log) {
   const std::filesystem::path path(options.node_file);
-  absl::StatusOr<std::unique_ptr<ledger::LogDisk>> disk =
-      ledger::OpenSharedLogDisk(FolderOfFile(path));
-  if (!disk.ok()) return disk.status();
-  conf_disk_ = *std::move(disk);
+  ASSIGN_OR_RETURN(std::unique_ptr<ledger::LogDisk> disk,
+                   ledger::OpenSharedLogDisk(FolderOfFile(path)));
+  conf_disk_ = std::move(disk);
   const std::string name = path.filename().string();
   // A damaged ledger counts as present. ControlNode::Open reports the damage.
   const bool has_ledger =
       !absl::IsNotFound(ledger::FileStorage(*ledger_disk_).ReadLogId().status());
-  absl::StatusOr<NodesConfAtStart> start = PrepareNodesConf(*conf_disk_, name, has_ledger);
-  if (!start.ok()) return start.status();
-  for (const std::string& note : start->notes) log.Notice(note);
-  for (const std::string& warning : start->warnings) log.Warning(warning);
-  listed_ = start->nodes;
+  ASSIGN_OR_RETURN(NodesConfAtStart start, PrepareNodesConf(*conf_disk_, name, has_ledger));
+  for (const std::string& note : start.notes) log.Notice(note);
+  for (const std::string& warning : start.warnings) log.Warning(warning);
+  listed_ = start.nodes;
   writer_ =
       std::make_unique<NodesConfWriter>(*conf_disk_, log,
                                         NodesConfWriter::Options{.name = name,
-                                                                 .text = std::move(start->text),
-                                                                 .listed = std::move(start->nodes),
+                                                                 .text = std::move(start.text),
+                                                                 .listed = std::move(start.nodes),
                                                                  .tls_first = options.tls_first});
   return absl::OkStatus();
 }

@@ -9,6 +9,7 @@
 #include "node/cluster/link/peers.h"
 #include "node/cluster/link/promotion.h"
 #include "node/cluster/policy/count_keys.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -127,7 +128,7 @@ absl::StatusOr<Step> NextStepToGiveUp(const ClusterPicture& picture, const slots
         "no majority of the voters is reachable. Start the missing voters, or run 'slotmesh "
         "recover-quorum' if they are lost for good");
   }
-  if (absl::Status lost = CheckLost(picture, self, own_keys, *shard); !lost.ok()) return lost;
+  RETURN_IF_ERROR(CheckLost(picture, self, own_keys, *shard));
   Step step = FreeSlots(picture, *shard);
   return step.has_value() ? step : FreeReplicas(picture, *shard);
 }

@@ -142,12 +142,11 @@ absl::Status ChangePlanner::ResetUser(const std::string& name) {
 }
 
 absl::Status ChangePlanner::ImportUsers(const SharedEdit& edit) {
-  const absl::StatusOr<std::vector<AclUser>> users =
-      ReadUsers(edit.value, edit.name, access_.environment());
-  if (!users.ok()) return users.status();
-  if (users->empty())
+  ASSIGN_OR_RETURN(const std::vector<AclUser> users,
+                   ReadUsers(edit.value, edit.name, access_.environment()));
+  if (users.empty())
     return absl::InvalidArgumentError(StrCat(edit.name, " has no line with a user"));
-  for (const AclUser& user : *users) {
+  for (const AclUser& user : users) {
     draft_.PutUser(user);
     if (user.name() == kDefaultUserName) draft_.Erase(ConfigKind::kSetting, kRequirepass);
   }
@@ -155,10 +154,9 @@ absl::Status ChangePlanner::ImportUsers(const SharedEdit& edit) {
 }
 
 absl::Status ChangePlanner::SetSetting(const SharedEdit& edit) {
-  absl::StatusOr<ConfigStore::NameValue> setting =
-      input_.settings.CheckShared(edit.name, edit.value);
-  if (!setting.ok()) return setting.status();
-  const auto& [name, value] = *setting;
+  ASSIGN_OR_RETURN(ConfigStore::NameValue setting,
+                   input_.settings.CheckShared(edit.name, edit.value));
+  const auto& [name, value] = setting;
   if (!named_settings_.insert(name).second)
     return absl::InvalidArgumentError(StrCat("'", edit.name, "' is given twice"));
   // An equal value is written again, so that it replaces a later CONFIG SET on any node.
@@ -234,12 +232,13 @@ absl::Status ChangePlanner::Clear() {
 
 absl::Status ChangePlanner::StepRotation(const SharedEdit& edit) {
   const RotatedSecret before = RotatedSecret::In(input_.stored);
-  const absl::StatusOr<RotatedSecret> after = AfterSecretStep(
-      before, edit, input_.settings.Get({"cluster-secret"}).front().second, input_.draw_secret);
-  if (!after.ok()) return after.status();
-  planned_.outcome.secret = after->next.empty() ? after->current : after->next;
-  if (*after == before) return absl::OkStatus();
-  for (ConfigRecord& record : after->ToRecords()) draft_.Write(std::move(record));
+  ASSIGN_OR_RETURN(
+      const RotatedSecret after,
+      AfterSecretStep(before, edit, input_.settings.Get({"cluster-secret"}).front().second,
+                      input_.draw_secret));
+  planned_.outcome.secret = after.next.empty() ? after.current : after.next;
+  if (after == before) return absl::OkStatus();
+  for (ConfigRecord& record : after.ToRecords()) draft_.Write(std::move(record));
   return absl::OkStatus();
 }
 

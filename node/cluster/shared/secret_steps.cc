@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -44,7 +45,7 @@ absl::StatusOr<RotatedSecret> AfterAccept(RotatedSecret secret, const std::strin
   }
   if (wanted == secret.current) return secret;
   secret.next = wanted.empty() ? draw_secret() : wanted;
-  if (absl::Status usable = CheckNewSecret(secret.next); !usable.ok()) return usable;
+  RETURN_IF_ERROR(CheckNewSecret(secret.next));
   return secret;
 }
 

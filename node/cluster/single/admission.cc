@@ -9,6 +9,7 @@
 #include "node/engine/all_nodes.h"
 #include "node/engine/request_place.h"
 #include "node/engine/too_few_copies.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -158,9 +159,8 @@ absl::StatusOr<std::vector<int>> Admission::FindAllHere(const Client& client) {
   std::vector<int> indexes;
   for (const auto& [number, slot] : catalog_.NamespaceOf(client)) {
     if (!announced_.Contains(slot) && state_.IsMine(slot)) continue;  // It is still empty.
-    const absl::StatusOr<int> index = FindHere(client, number);
-    if (!index.ok()) return index.status();
-    indexes.push_back(*index);
+    ASSIGN_OR_RETURN(const int index, FindHere(client, number));
+    indexes.push_back(index);
   }
   return indexes;
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "bazel/peer_data.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::node {
 namespace {
@@ -49,13 +50,11 @@ void AddWithdrawnDeprecations(json& commands, const json& redis) {
 }  // namespace
 
 absl::StatusOr<json> LoadReference() {
-  const absl::StatusOr<std::string> valkey = PeerFile("commands/valkey.json");
-  if (!valkey.ok()) return valkey.status();
-  const absl::StatusOr<std::string> redis = PeerFile("commands/redis.json");
-  if (!redis.ok()) return redis.status();
-  json commands = json::parse(std::ifstream(*valkey));
+  ASSIGN_OR_RETURN(const std::string valkey, PeerFile("commands/valkey.json"));
+  ASSIGN_OR_RETURN(const std::string redis, PeerFile("commands/redis.json"));
+  json commands = json::parse(std::ifstream(valkey));
   AddUnreportedFlags(commands);
-  AddWithdrawnDeprecations(commands, json::parse(std::ifstream(*redis)));
+  AddWithdrawnDeprecations(commands, json::parse(std::ifstream(redis)));
   // Without a debugger, the command takes no name of an engine.
   commands.at("SCRIPT DEBUG").at("arity") = 3;
   return commands;
