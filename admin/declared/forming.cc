@@ -89,20 +89,30 @@ FormingStep Gather(const Standing& own, const Survey& survey) {
   return {.kind = FormingKind::kForm, .text = "all nodes have joined, and get their roles"};
 }
 
-// The node's removal is at least `removed_for` old.
-FormingStep JudgeFormerCopy(const Standing& own, const Survey& survey, absl::Duration removed_for) {
-  const auto confirms = [&](const SeedAnswer& seed) {
+}  // namespace
+
+FormingStep FormingMachine::JudgeFormerCopy(const Standing& own, const Survey& survey,
+                                            absl::Time now) {
+  bool is_confirmed = false;
+  for (const SeedAnswer& seed : survey) {
     const std::optional<Standing>& node = seed.standing;
-    return node.has_value() && node->history == History::kFormed && node->decides &&
-           !IsOfOtherCluster(own, *node) && node->primaries_heard_within < removed_for;
-  };
-  if (std::ranges::none_of(survey, confirms))
-    return Wait("this node keeps its keys until each shard of its former cluster serves");
+    if (!node.has_value() || node->history != History::kFormed || !node->decides ||
+        IsOfOtherCluster(own, *node)) {
+      continue;
+    }
+    has_seen_outage_ |= node->primaries_heard_within == absl::InfiniteDuration();
+    // The node began its present log when it learned of its removal.
+    is_confirmed |= node->primaries_heard_within < now - in_log_since_;
+  }
+  if (has_seen_outage_) {
+    return Wait(
+        "this node keeps its keys, because a primary of its former cluster has been down. Run "
+        "slotmesh check on this node");
+  }
+  if (!is_confirmed) return Wait("this node keeps its keys until each primary has been heard");
   return {.kind = FormingKind::kDiscardCopy,
           .text = "discarding the keys from before this node's removal, because each shard serves"};
 }
-
-}  // namespace
 
 FormingStep FormingMachine::Step(const Declaration& declared, const Standing& own,
                                  const Survey& survey, absl::Time now) {
@@ -110,9 +120,10 @@ FormingStep FormingMachine::Step(const Declaration& declared, const Standing& ow
   if (std::exchange(log_, own.log) != own.log) {
     stuck_for_ = absl::ZeroDuration();
     in_log_since_ = now;
+    has_seen_outage_ = false;
   }
   if (own.history == History::kUnknown) return Wait("this node does not know its cluster yet");
-  if (own.removed_while_down) return JudgeFormerCopy(own, survey, now - in_log_since_);
+  if (own.removed_while_down) return JudgeFormerCopy(own, survey, now);
   if (own.history == History::kOwnData) {
     return Wait(
         "this node holds keys from elsewhere. To form a cluster with them, run slotmesh create. To "

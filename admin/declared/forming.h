@@ -7,7 +7,9 @@
 // among them (SAFETY 29). Silence never counts as consent, so no timeout forms a cluster.
 //
 // A node that the cluster removed while it was down may hold the last copy of a shard. It discards
-// its keys only after each primary has shown a sign of life since then (SAFETY 61).
+// its keys only after each primary has shown a sign of life since then (SAFETY 61). If it sees a
+// primary down or restarted first, it keeps them for an operator, because that shard may serve
+// again with older data or none.
 //
 // A step machine without I/O or clock. Thread-compatible.
 #ifndef SLOTMESH_ADMIN_DECLARED_FORMING_H_
@@ -56,8 +58,11 @@ class FormingMachine {
                    absl::Time now);
 
  private:
+  FormingStep JudgeFormerCopy(const Standing& own, const Survey& survey, absl::Time now);
+
   slots::LogId log_;
   absl::Time in_log_since_;
+  bool has_seen_outage_ = false;  // Of the former cluster, while in `log_`.
   // Time spent stuck in `log_`. A survey with an obstacle pauses the count and does not reset it,
   // because other nodes are obstacles for a moment whenever they start over.
   absl::Duration stuck_for_;

@@ -79,9 +79,10 @@ TEST(Forming, Safety61ARemovedNodeKeepsItsKeysUntilEachPrimaryWasHeardSinceThen)
     return machine.Step(kDeclared, *survey[0].standing, survey, absl::FromUnixSeconds(second)).kind;
   };
   EXPECT_EQ(step_at(100, absl::Seconds(1)), FormingKind::kWait);
-  EXPECT_EQ(step_at(102, absl::Seconds(3)), FormingKind::kWait) << "a primary has just died";
+  EXPECT_EQ(step_at(102, absl::Seconds(3)), FormingKind::kWait) << "a primary is silent";
+  EXPECT_EQ(step_at(104, absl::Seconds(1)), FormingKind::kDiscardCopy);
   EXPECT_EQ(step_at(200, absl::InfiniteDuration()), FormingKind::kWait);
-  EXPECT_EQ(step_at(300, absl::Seconds(1)), FormingKind::kDiscardCopy);
+  EXPECT_EQ(step_at(300, absl::Seconds(1)), FormingKind::kWait) << "it may serve older data";
 }
 
 TEST(Forming, OneMemberThatDecidesIsEnoughToJoin) {

@@ -30,40 +30,6 @@ std::string_view OldLedgerWarning(const ClusterView& view) {
          "and nodes.conf.map away.";
 }
 
-// True if the replica takes over without an operator (SAFETY 13 and 17).
-bool IsPromotedUnasked(const ClusterView& view, const NodeId& replica) {
-  return view.CopyOf(replica) == CopyState::kCurrent &&
-         !view.map->FindNode(replica)->labels.no_failover &&
-         view.StateOf(replica).lacked_modules.empty();
-}
-
-// The live replica with the newest data, or nothing if no live replica has finished loading any.
-// The last in-sync set says most, and after it the offsets. The number of keys decides only if a
-// replica cannot name its offset, as after a restart of an older release.
-std::optional<NodeId> BestCopy(const ClusterView& view, const ShardInfo& shard) {
-  const auto is_usable = [&](const NodeId& id) {
-    return view.CopyOf(id) != CopyState::kNone && !Shows(view, id, Symptom::kLoading);
-  };
-  const auto offset_of = [&](const NodeId& id) {
-    const NodeState& state = view.StateOf(id);
-    // A kept offset of 1 stands for files that do not record one.
-    return std::max(state.replication_offset, state.kept_offset > 1 ? state.kept_offset : 0);
-  };
-  const bool all_have_offsets = std::ranges::all_of(
-      shard.replicas, [&](const NodeId& id) { return !is_usable(id) || offset_of(id) > 0; });
-  const auto rank = [&](const NodeId& id) {
-    const uint64_t offset = offset_of(id);
-    return std::tuple(IsPromotedUnasked(view, id), view.StateOf(id).lacked_modules.empty(),
-                      std::ranges::binary_search(shard.in_sync, id),
-                      all_have_offsets ? offset : KeysOf(view, id), offset, KeysOf(view, id));
-  };
-  std::optional<NodeId> best;
-  for (const NodeId& id : shard.replicas) {
-    if (is_usable(id) && (!best || rank(id) > rank(*best))) best = id;
-  }
-  return best;
-}
-
 std::vector<NodeId> DownMembers(const ClusterView& view, const ShardInfo& shard) {
   std::vector<NodeId> down;
   if (HasFailed(view, shard.primary)) down.push_back(shard.primary);
@@ -154,8 +120,9 @@ void AdviseOnRestartedPrimary(const ClusterView& view, const ShardInfo& shard, F
 void AdviseReturnOfCopy(const ClusterView& view, const ShardInfo& shard, Finding* finding) {
   if (view.has_seen_removal) {
     finding->safe_step +=
-        " A replica that was removed during the failure retains its copy, and slotmesh check on it "
-        "says so.";
+        " If a replica of this shard was removed lately, run slotmesh check on it to see whether "
+        "it "
+        "retains its copy.";
   }
   const slots::NodeInfo* const keeper = FindRetainedCopy(view, shard);
   if (keeper == nullptr) return;
@@ -359,6 +326,8 @@ void CheckWriteMinimum(const ClusterView& view, const ShardInfo& shard, Findings
 std::vector<NodeId> SpareMembers(const ClusterView& view) {
   std::vector<NodeId> spares;
   for (const ShardInfo& shard : view.map->data().shards) {
+    // A shard without a serving primary may need each of its copies.
+    if (!shard.slots.empty() && HealthOfPrimary(view, shard) != PrimaryHealth::kServing) continue;
     std::vector<NodeId> online;
     std::copy_if(shard.replicas.begin(), shard.replicas.end(), std::back_inserter(online),
                  [&](const NodeId& id) { return IsOnline(view, id); });

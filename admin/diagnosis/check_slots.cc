@@ -35,7 +35,6 @@ void CheckCoverage(const ClusterView& view, Findings* out) {
                            Counted(KeysOf(view, view.myself), "key"),
                            ", because no member of its shard has confirmed another");
     finding.consequence = "It may be the last copy, and nobody serves it.";
-    // This order matters in a declared cluster, whose nodes discard a copy once each shard serves.
     finding.advice = StrCat(
         "If the shard serves with all its keys, FLUSHALL removes this copy. Otherwise let this "
         "node serve the copy, give up the shard in its cluster, and run slotmesh import ",

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <optional>
+#include <tuple>
+#include <vector>
 
 #include "slots/base/strings.h"
 
@@ -38,6 +40,39 @@ DownShards FindDownShards(const ClusterView& view) {
     if (HealthOfPrimary(view, shard) != PrimaryHealth::kServing) down.insert(shard.id);
   }
   return down;
+}
+
+bool IsPromotedUnasked(const ClusterView& view, const slots::NodeId& replica) {
+  return view.CopyOf(replica) == CopyState::kCurrent &&
+         !view.map->FindNode(replica)->labels.no_failover &&
+         view.StateOf(replica).lacked_modules.empty();
+}
+
+// The last in-sync set says most, and after it the offsets. The number of keys decides only if a
+// replica cannot name its offset, as after a restart of an older release.
+std::optional<slots::NodeId> BestCopy(const ClusterView& view, const slots::ShardInfo& shard,
+                                      const slots::NodeId& preferred) {
+  std::vector<slots::NodeId> usable = shard.replicas;
+  std::erase_if(usable, [&](const slots::NodeId& id) {
+    return view.CopyOf(id) == CopyState::kNone || Shows(view, id, Symptom::kLoading);
+  });
+  if (usable.empty()) return std::nullopt;
+  const auto offset_of = [&](const slots::NodeId& id) {
+    const NodeState& state = view.StateOf(id);
+    // A kept offset of 1 stands for files that do not record one.
+    return std::max(state.replication_offset, state.kept_offset > 1 ? state.kept_offset : 0);
+  };
+  const bool all_have_offsets =
+      std::ranges::all_of(usable, [&](const slots::NodeId& id) { return offset_of(id) > 0; });
+  const auto rank = [&](const slots::NodeId& id) {
+    const NodeState& state = view.StateOf(id);
+    const uint64_t keys = state.report.has_value() ? state.report->keys : 0;
+    const uint64_t offset = offset_of(id);
+    return std::tuple(IsPromotedUnasked(view, id), state.lacked_modules.empty(),
+                      std::ranges::binary_search(shard.in_sync, id),
+                      all_have_offsets ? offset : keys, offset, keys, id == preferred);
+  };
+  return std::ranges::max(usable, {}, rank);
 }
 
 const slots::NodeInfo* FindRetainedCopy(const ClusterView& view, const slots::ShardInfo& shard) {

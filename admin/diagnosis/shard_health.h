@@ -2,6 +2,7 @@
 #ifndef SLOTMESH_ADMIN_DIAGNOSIS_SHARD_HEALTH_H_
 #define SLOTMESH_ADMIN_DIAGNOSIS_SHARD_HEALTH_H_
 
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -24,6 +25,12 @@ absl::Status CheckServing(const ClusterView& view, const slots::ShardInfo& shard
 // All shards whose primary is not serving.
 DownShards FindDownShards(const ClusterView& view);
 
+// True if the replica takes over without an operator (SAFETY 13 and 17).
+bool IsPromotedUnasked(const ClusterView& view, const slots::NodeId& replica);
+// The live replica with the newest data, or nothing if no live replica has finished loading any.
+// Among equals, it is `preferred`.
+std::optional<slots::NodeId> BestCopy(const ClusterView& view, const slots::ShardInfo& shard,
+                                      const slots::NodeId& preferred = {});
 // A replica of another shard that retains the copy of a former one, or null. Its report does not
 // say of which, so that may be `shard`.
 const slots::NodeInfo* FindRetainedCopy(const ClusterView& view, const slots::ShardInfo& shard);

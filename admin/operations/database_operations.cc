@@ -96,18 +96,16 @@ absl::StatusOr<ClusterLoad> Operations::MeasureLoad(const ClusterView& view) {
 
 absl::Status Operations::DrainDatabases(const ShardId& shard,
                                         const std::vector<ShardId>& receivers) {
-  const absl::StatusOr<ClusterView> view = control_.View();
-  const absl::StatusOr<ClusterLoad> load = view.ok() ? MeasureLoad(*view) : view.status();
-  if (!load.ok()) return load.status();
-  const absl::StatusOr<Plan> plan = PlanDatabaseDrain(*load, shard, receivers);
+  ASSIGN_OR_RETURN(const ClusterView view, control_.View());
+  ASSIGN_OR_RETURN(const ClusterLoad load, MeasureLoad(view));
+  const absl::StatusOr<Plan> plan = PlanDatabaseDrain(load, shard, receivers);
   return plan.ok() ? RunPlan(*plan, /*dry_run=*/false) : plan.status();
 }
 
 absl::Status Operations::SpreadDatabases(const std::vector<ShardId>& receivers) {
-  const absl::StatusOr<ClusterView> view = control_.View();
-  const absl::StatusOr<ClusterLoad> load = view.ok() ? MeasureLoad(*view) : view.status();
-  if (!load.ok()) return load.status();
-  return RunPlan(PlanDatabaseSpread(*load, receivers, kEvenPercent), /*dry_run=*/false);
+  ASSIGN_OR_RETURN(const ClusterView view, control_.View());
+  ASSIGN_OR_RETURN(const ClusterLoad load, MeasureLoad(view));
+  return RunPlan(PlanDatabaseSpread(load, receivers, kEvenPercent), /*dry_run=*/false);
 }
 
 }  // namespace slotmesh::admin

@@ -58,10 +58,11 @@ const ShardInfo* NeediestShard(const ClusterView& view, const NodeInfo& replica)
 
 // The replica with the best copy. Null if none has one.
 const NodeInfo* FindCopy(const ClusterView& view, const ShardInfo& shard) {
-  const auto best = std::ranges::max_element(shard.replicas, {},
-                                             [&](const NodeId& id) { return view.CopyOf(id); });
-  if (best == shard.replicas.end() || view.CopyOf(*best) == CopyState::kNone) return nullptr;
-  return view.map->FindNode(*best);
+  if (const std::optional<NodeId> best = BestCopy(view, shard)) return view.map->FindNode(*best);
+  // A replica that still loads its files has a copy too.
+  const auto loading = std::ranges::find_if(
+      shard.replicas, [&](const NodeId& id) { return view.CopyOf(id) != CopyState::kNone; });
+  return loading == shard.replicas.end() ? nullptr : view.map->FindNode(*loading);
 }
 
 // The error for a shard whose slots cannot move, because its primary does not serve.
@@ -192,6 +193,28 @@ absl::Status CheckLinkForFailover(ClusterControl& control, const OperationEnviro
       Loss::kRecentWrites,
       StrCat(fault, ", and lacks its last ", HumanBytes(written - offset), " of writes"),
       repair + "; to discard those writes");
+}
+
+// The other replicas copy the one that is promoted, so a forced failover can replace newer data.
+absl::Status CheckOutdatedCopy(const OperationEnvironment& environment, const ClusterView& view) {
+  const ShardInfo* const shard = view.map->ShardOf(view.myself);
+  if (shard == nullptr || !view.ledger.has_majority ||
+      view.CopyOf(view.myself) != CopyState::kOutdated) {
+    return absl::OkStatus();
+  }
+  const std::string name = AddressOf(*view.map->FindNode(view.myself));
+  if (const NodeId best = BestCopy(view, *shard, view.myself).value_or(view.myself);
+      best != view.myself) {
+    const std::string better = AddressOf(*view.map->FindNode(best));
+    RETURN_IF_ERROR(environment.Permit(
+        Loss::kLastCopy, StrCat("the data of ", name, " would replace the newer copy of ", better),
+        StrCat("Promote ", better, " instead; to discard its copy")));
+  }
+  // The failover itself refuses a replica that is only outside the in-sync set, or still loads.
+  if (!view.StateOf(view.myself).shard_keys.has_value()) return absl::OkStatus();
+  return environment.Permit(Loss::kRecentWrites,
+                            name + " has only a copy from an earlier time, and may lack writes",
+                            "To serve that copy");
 }
 
 }  // namespace
@@ -482,6 +505,7 @@ absl::Status Operations::Failover(bool force) {
   };
   if (!leads(*view)) {
     RETURN_IF_ERROR(CheckLinkForFailover(control_, environment_, *view, force));
+    if (force) RETURN_IF_ERROR(CheckOutdatedCopy(environment_, *view));
     RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion(self));
     if (!force) RETURN_IF_ERROR(AwaitSteadyLeader(control_, environment_));
     environment_.Report(Phase::kFailover, force ? "taking over" : "asking the primary to make way");

@@ -121,12 +121,14 @@ absl::StatusOr<Standing> AskStanding(bus::Authenticator& auth, const std::string
   if (!log.has_value() || reply.history() > static_cast<uint32_t>(History::kFormed)) {
     return absl::DataLossError("its answer is malformed");
   }
+  const int64_t heard_ms = reply.primaries_heard_within_ms();
   return Standing{.hostname = reply.hostname(),
                   .history = static_cast<History>(reply.history()),
                   .log = *log,
                   .decides = reply.decides(),
                   .arbiter = reply.arbiter(),
-                  .primaries_heard_within = absl::Milliseconds(reply.primaries_heard_within_ms())};
+                  .primaries_heard_within = heard_ms == INT64_MAX ? absl::InfiniteDuration()
+                                                                  : absl::Milliseconds(heard_ms)};
 }
 
 absl::StatusOr<bool> AskHasOnlySharedPassword(bus::Authenticator& auth, const std::string& ip,

@@ -40,6 +40,7 @@ void AddState(const NodeState& state, wire::Node* out) {
   out->set_heard_ms(absl::ToDoubleMilliseconds(state.heard_ago));
   out->set_replication_offset(state.replication_offset);
   if (state.shard_keys.has_value()) out->set_shard_keys(*state.shard_keys);
+  out->set_kept_offset(state.kept_offset);
   out->set_map_sequence(state.map_sequence);
   out->set_lacks_module(!state.lacked_modules.empty());
   if (!state.report.has_value()) return;

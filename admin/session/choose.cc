@@ -72,7 +72,8 @@ const wire::Node* BestReplica(const wire::ClusterStatus& status, const std::stri
                               absl::FunctionRef<bool(const wire::Node&)> is_candidate) {
   const auto rank = [](const wire::Node& node) {
     return std::tuple(CopyOf(node), !node.lacks_synced_writes(), LinkOf(node) == LinkState::kUp,
-                      !node.no_failover(), node.replication_offset());
+                      !node.no_failover(), node.replication_offset(), node.kept_offset(),
+                      node.shard_keys());
   };
   const wire::Node* best = nullptr;
   for (const wire::Node& node : status.nodes()) {

@@ -132,12 +132,13 @@ absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnect
 }
 
 absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
-                         const std::vector<std::string>& known, bool is_formed,
+                         const std::vector<std::string>& known, int assigned_slots,
                          bool accept_data_loss, uint64_t* keys_to_remove,
                          const std::function<void(absl::Duration)>& rest) {
   ASSIGN_OR_RETURN(const Newcomer newcomer, InspectAfterRemoval(node, open, known, rest));
   const bool member = std::find(known.begin(), known.end(), newcomer.id) != known.end();
   if (member) return absl::OkStatus();
+  const bool is_formed = assigned_slots > 0;
   if (is_formed && IsAlone(newcomer) && newcomer.shares_config) {
     return absl::FailedPreconditionError(
         absl::StrCat(ToText(node),
@@ -146,6 +147,12 @@ absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
                      ToText(node), ", or start it again with an empty directory"));
   }
   if (newcomer.keys + newcomer.whole_database_keys == 0) {
+    if (IsAlone(newcomer) && assigned_slots + newcomer.slots.count() > slots::kSlotCount) {
+      return absl::FailedPreconditionError(
+          absl::StrCat(ToText(node),
+                       " is a cluster of its own, and its slots have owners here. Send it CLUSTER "
+                       "RESET, or start it again with an empty directory"));
+    }
     if (!is_formed || !IsInAnotherCluster(newcomer, known)) return absl::OkStatus();
     return InAnotherCluster(newcomer, "take it out of that one first (slotmesh remove-node)");
   }

@@ -44,7 +44,7 @@ absl::Status CheckFounders(const std::vector<HostPort>& nodes, const OpenConnect
 // With `keys_to_remove`, it stores their number there instead of removing them. Also refuses a node
 // that the ledger would never let join a formed cluster.
 absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
-                         const std::vector<std::string>& known, bool is_formed,
+                         const std::vector<std::string>& known, int assigned_slots,
                          bool accept_data_loss, uint64_t* keys_to_remove,
                          const std::function<void(absl::Duration)>& rest);
 

@@ -205,8 +205,8 @@ absl::Status PrepareJoiner(const std::string& node, const ConnectOptions& option
   if (!open.ok()) return open.status();
   std::vector<std::string> members;
   for (const wire::Node& member : cluster.nodes()) members.push_back(member.id());
-  return CheckJoiner(*address, *open, members, cluster.assigned_slots() > 0, accept_data_loss,
-                     keys_to_remove, options.sleep);
+  return CheckJoiner(*address, *open, members, static_cast<int>(cluster.assigned_slots()),
+                     accept_data_loss, keys_to_remove, options.sleep);
 }
 
 }  // namespace slotmesh::admin

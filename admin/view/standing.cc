@@ -22,7 +22,7 @@ absl::Duration PrimariesHeardWithin(const ClusterView& view) {
     if (shard.slots.empty()) continue;
     const NodeState& primary = view.StateOf(shard.primary);
     // A restarted primary may have lost its data, until it has resumed its shard.
-    if (primary.health != NodeHealth::kOnline || primary.boot != shard.primary_boot)
+    if (primary.health == NodeHealth::kFailed || primary.boot != shard.primary_boot)
       return absl::InfiniteDuration();
     longest = std::max(longest, primary.heard_ago);
   }

@@ -25,7 +25,7 @@ struct Standing {
   slots::LogId log;
   bool decides = false;  // The node reaches a majority of the voters, and its log is not sealed.
   bool arbiter = false;
-  // The node has heard from each primary within this time. Infinite if one of them does not serve.
+  // The node has heard from each primary within this time. Infinite if one has failed or restarted.
   // Zero from an older release.
   absl::Duration primaries_heard_within = absl::ZeroDuration();
   bool removed_while_down = false;  // See ClusterView. It is not sent.

@@ -218,9 +218,12 @@ class DeclaredTest(CliTest):
         replica.start()
         self.await_finding(witness, "shard-down")
         self.await_finding(replica, "copy-retained")
-        self.assertEqual(replica.call("DBSIZE"), keys)
+        wait_until(lambda: "has been down" in replica.process.log(), 30, "it has seen the outage")
 
         primary.start()
+        self.expect_keys(pods)
+        self.assertEqual(replica.call("DBSIZE"), keys, "the primary may have had older files")
+        replica.call("FLUSHALL")
         self.await_layout(pods, shards=3)
         self.expect_keys(pods)
 

@@ -8,6 +8,7 @@ from harness.cluster import Cluster
 from harness.outages import PERSISTENT, OutageTest
 from harness.process import attempt
 from harness.resp import RespError
+from harness.slots import hash_slot
 from harness.suite import slotmesh_only
 from harness.waits import PATIENCE, node_timeout, wait_until
 
@@ -150,6 +151,31 @@ class GuardTest(CopiesTest):
         self.assertEqual(self.replica.call("DBSIZE"), self.keys)
         self.assert_refused("is primary, and not replica", "remove-node", self.replica.address,
                             "--role", "replica", node=self.replica)
+
+    def test_of_two_restarted_replicas_the_newer_one_is_named_although_it_has_fewer_keys(self):
+        self.begin(**PERSISTENT)
+        older, newer = self.replica, self.add_replica(self.primary)
+        older.stop()
+        self.primary.call("FLUSHALL")
+        kept = next(key for key in map(str, range(100))
+                    if self.cluster.owners()[hash_slot(key)] == self.primary.port)
+        self.primary.call("SET", kept, 1)
+        wait_until(lambda: newer.call("DBSIZE") == 1, SECONDS, "it has the last write")
+        newer.stop()
+        self.primary.kill()
+        for replica in (older, newer):
+            replica.start()
+        wait_until(lambda: f"would replace that of {older.address}" in self.tool("check")[1],
+                   SECONDS, "check advises the newer one")
+        self.assert_refused(f"failover {newer.address}", "remove-node", self.primary.address)
+        forced = ("--force", "--accept-data-loss=recent-writes")
+        wait_until(lambda: self.tool("failover", older.address, *forced, "--dry-run")[0] != 0,
+                   SECONDS, "the older one has heard of the newer one")
+        self.assert_refused(f"the newer copy of {newer.address}", "failover", older.address,
+                            *forced)
+        self.assert_refused(forced[1], "failover", newer.address, "--force")
+        self.succeed("failover", self.primary.address, *forced)
+        self.assertEqual(newer.call("ROLE")[0], b"master")
 
     def test_two_operators_cannot_remove_both_copies_of_a_killed_primary(self):
         self.begin(**SYNCED, **UNNOTICED)

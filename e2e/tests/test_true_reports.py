@@ -83,6 +83,10 @@ class WhichClusterTest(ReportTest):
         Cluster.of(self.settings, foreign).form()
         self.assert_says(1, "belongs to a formed cluster of 2 nodes", "add-node",
                          foreign[0].address, "--node", member.address)
+        self.assert_says(0, "", "create", twice.address)
+        self.assert_says(1, "is a cluster of its own", "add-node", twice.address, "--node",
+                         member.address)
+        twice.call("CLUSTER", "RESET")
         self.assert_says(2, "are the same node", "create", twice.address, f"localhost:{twice.port}")
 
 

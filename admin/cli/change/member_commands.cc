@@ -402,7 +402,8 @@ std::vector<Subcommand> MemberCommands() {
                          RemoveNodeCommand())),
       WithDryRun(
           MayLose({Loss::kNodeKeys, Loss::kLastCopy, Loss::kEvictions}, ReplaceNodeCommand())),
-      WithDryRun(MayLose({Loss::kRecentWrites, Loss::kEvictions}, FailoverCommand())),
+      WithDryRun(
+          MayLose({Loss::kRecentWrites, Loss::kLastCopy, Loss::kEvictions}, FailoverCommand())),
       WithDryRun(MayLose({Loss::kUnsavedKeys, Loss::kEvictions}, RollingRestartCommand())),
   };
 }
