@@ -67,8 +67,12 @@ peer_data(
 python_test(
     name = "runner_test",
     size = "small",
-    srcs = glob(["runner/*.py"]),
+    srcs = glob([
+        "harness/*.py",
+        "runner/*.py",
+    ]),
     data = [
+        "run",
         "runner/costs.txt",
         "stages.txt",
     ] + glob(["tests/*.py"]),

@@ -3,6 +3,9 @@
 
 import random
 import re
+import shutil
+import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -29,6 +32,54 @@ class Order(unittest.TestCase):
             table = {str(i): Cost(draw.uniform(0, 9), draw.uniform(0, 30)) for i in range(20)}
             results = list(schedule.run(table, draw.randint(1, 8), int))
             self.assertCountEqual(results, [(name, int(name)) for name in table], seed)
+
+
+class OwnLoad(unittest.TestCase):
+    def test_a_class_counts_the_cores_that_the_others_use(self):
+        self.assertEqual(schedule.cores_beside("a", {"a": Cost(9, 9)}, 8), 0)
+        self.assertEqual(schedule.cores_beside("a", {"a": Cost(9, 9), "b": Cost(8, 2)}, 8), 0.25)
+
+    def test_only_those_count_that_fit_beside_it(self):
+        table = {"waits": Cost(9, 0)} | {name: Cost(9, 9) for name in "abcd"}
+        self.assertEqual(schedule.cores_beside("waits", table, 8), 1.75)
+        self.assertEqual(schedule.cores_beside("a", table, 8), 1)
+        self.assertEqual(schedule.cores_beside("a", table, 1), 0)
+
+
+class Program(unittest.TestCase):
+    """Runs a copy of e2e/run whose only test needs no server."""
+
+    def run_copy(self, statement, *arguments):
+        copy = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        source = Path(__file__).parent
+        for name in ("harness", "runner"):
+            shutil.copytree(source / name, copy / name)
+        for name in ("run", "stages.txt"):
+            shutil.copy(source / name, copy)
+        (copy / "tests").mkdir()
+        (copy / "tests/test_one.py").write_text(
+            "import os, unittest\nfrom harness import waits\n"
+            f"class One(unittest.TestCase):\n  def test(self): {statement}\n")
+        return subprocess.run(
+            [sys.executable, copy / "run", "--peer", "redis", *arguments], capture_output=True,
+            text=True, check=False, env={"TMPDIR": str(copy), "SLOTMESH_E2E_SLOWNESS": "1.5"})
+
+    def test_one_failed_repetition_fails_the_run_and_only_its_folder_stays(self):
+        done = self.run_copy("assert not os.environ['SLOTMESH_E2E_LOGS'].endswith('-2')",
+                             "--repeat", "3")
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertIn("e2e: 2 passed, 1 failed", done.stdout)
+        (kept,) = map(Path, re.findall(r"folders: (.*)", done.stdout))
+        self.assertEqual([one for one in kept.parent.iterdir() if one.is_dir()], [kept])
+
+    def test_a_count_below_one_is_refused(self):
+        self.assertIn("must be at least 1", self.run_copy("pass", "--repeat", "0").stderr)
+
+    def test_limits_grow_only_if_classes_run_at_the_same_time(self):
+        for jobs, comparison in (("1", "=="), ("8", ">")):
+            done = self.run_copy(f"assert waits.SLOWNESS {comparison} 1.5", "--repeat", "2",
+                                 "--jobs", jobs)
+            self.assertIn("e2e: 2 passed, 0 failed", done.stdout)
 
 
 class Table(unittest.TestCase):

@@ -18,6 +18,13 @@ def places_of(cost: Cost) -> int:
     return max(1, round(PLACES_PER_CORE * cost.cpu / max(cost.wall, 1)))
 
 
+def cores_beside(name: str, costs: Mapping[str, Cost], places: int) -> float:
+    """The most cores that the other classes of a run keep busy while this class runs."""
+    others = sum(cost.cpu / max(cost.wall, 1) for other, cost in costs.items() if other != name)
+    free_places = max(0, places - places_of(costs[name]))
+    return min(others, free_places / PLACES_PER_CORE)
+
+
 class Schedule:
     """Decides which classes start. It has no clock and no threads."""
 
