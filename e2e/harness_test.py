@@ -1,18 +1,24 @@
 #!/usr/bin/python3
 """The harness's own arithmetic and protocol: what all end-to-end tests trust."""
 
+import errno
+import http.client
 import os
 import socket
+import ssl
 import subprocess
 import sys
 import threading
 import unittest
+import urllib.error
+from unittest import mock
 
 from harness.load import runs_niced
 from harness.ports import lease_port
+from harness.process import CommandFailed, result_in, run
 from harness.resp import Connection, Push, RespError, encode, parse
 from harness.slots import crc16, hash_slot, tag_of_each_slot
-from harness.waits import Timeout, wait_until
+from harness.waits import NotYet, Timeout, retry_unless, wait_until
 
 
 class Ports(unittest.TestCase):
@@ -104,8 +110,34 @@ class Load(unittest.TestCase):
 
 class Waits(unittest.TestCase):
     def test_a_timeout_says_what_was_missing(self):
-        with self.assertRaisesRegex(Timeout, "the moon.*division"):
-            wait_until(lambda: 1 / 0, 0.05, "the moon is full")
+        with self.assertRaisesRegex(Timeout, "the moon.*a crescent"):
+            wait_until(lambda: retry_unless(False, "a crescent"), 0.01, "the moon is full")
+
+    def test_it_retries_after_the_errors_of_a_server_that_is_not_ready(self):
+        for error in (
+            NotYet(), RespError("LOADING"), CommandFailed(), ConnectionRefusedError(),
+            TimeoutError(), subprocess.TimeoutExpired("slotmesh", 1), ssl.SSLEOFError(),
+            OSError(errno.EHOSTUNREACH, ""), urllib.error.URLError(""),
+            http.client.IncompleteRead(b""),
+        ):
+            with self.subTest(repr(error)):
+                self.assertEqual(wait_until(mock.Mock(side_effect=[error, None, 7]), 9, ""), 7)
+
+    def test_any_other_error_ends_the_wait_at_once(self):
+        for error in (
+            AssertionError(), Timeout(), NameError(), KeyError(), IndexError(), StopIteration(),
+            TypeError(), ValueError(), FileNotFoundError(errno.ENOENT, ""),
+        ):
+            with self.subTest(repr(error)):
+                with self.assertRaises(type(error)) as raised:
+                    wait_until(mock.Mock(side_effect=[error, True]), 9, "")
+                self.assertIs(raised.exception, error)
+
+    def test_a_failed_command_is_not_taken_for_a_result(self):
+        self.assertEqual(result_in('warning\n{"ok": false, "findings": []}')["findings"], [])
+        for output in ("", '{"ok": false, "error": "no node answers"}'):
+            self.assertRaises(CommandFailed, result_in, output)
+        self.assertRaisesRegex(CommandFailed, "false gave 1", run, ["false"])
 
 
 if __name__ == "__main__":

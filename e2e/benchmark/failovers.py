@@ -77,7 +77,8 @@ def _kills(nodes: list[Node], rounds: int) -> list[float]:
             time.sleep(3 * _TIMEOUT_MS / 1000)
             back = time.monotonic()
             primary.start()
-            wait_until(lambda back=back: pulse.times[-1] > back, _SERVES_SECONDS, "writes go on")
+            wait_until(lambda back=back: pulse.times and pulse.times[-1] > back, _SERVES_SECONDS,
+                       "writes go on")
             outages.append(pulse.outage_since(begin))
     finally:
         pulse.stop()

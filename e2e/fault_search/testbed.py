@@ -3,7 +3,6 @@
 import contextlib
 import datetime
 import itertools
-import json
 import os
 import time
 from typing import Any
@@ -12,10 +11,11 @@ from harness import network
 from harness.cluster import Cluster
 from harness.disks import FaultyDisk, small_disk
 from harness.on_call import Operator
+from harness.process import result_in
 from harness.settings import Settings
 from harness.slots import hash_slot
 from harness.tls import Certificates
-from harness.waits import SLOWNESS, wait_until
+from harness.waits import SLOWNESS, retry_unless, wait_until
 
 from fault_search.scenario import Member, Mishap, Scenario
 from fault_search.writer import Writer
@@ -106,8 +106,8 @@ class Testbed:
     def _settled_status(self) -> dict[str, Any] | None:
         for node in self.nodes:
             about = node.cluster_info()
-            assert about["cluster_health"] == "ok", (node, about["cluster_findings"])
-            assert node.info("replication").get("master_link_status", "up") == "up", node
+            retry_unless(about["cluster_health"] == "ok", (node, about["cluster_findings"]))
+            retry_unless(node.info("replication").get("master_link_status", "up") == "up", node)
         status = self.status(self.nodes[0])
         voters = sum(row["voter"] for row in status["nodes"])
         return status if status["leader"] and voters >= 5 else None
@@ -142,7 +142,7 @@ class Testbed:
 
     def status(self, node: network.NetworkNode) -> dict[str, Any]:
         command = f"slotmesh status --node {node.address} -o json"
-        return dict(json.loads(self.operator.try_command(command)[1]))
+        return dict(result_in(self.operator.try_command(command)[1]))
 
     def running(self) -> dict[Member, network.NetworkNode]:
         return {name: node for name, node in self.members.items() if node.is_running()}

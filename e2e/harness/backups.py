@@ -16,7 +16,7 @@ from harness.resp import Connection, RespError
 from harness.shared_config import SECONDS, SharedConfigTest
 from harness.single_port import Options, SinglePortCluster
 from harness.slots import hash_slot, tag_of_each_slot
-from harness.waits import SLOWNESS, wait_until
+from harness.waits import SLOWNESS, retry_unless, wait_until
 
 # Uploads and marks come ten times a second, so that a moment is soon restorable.
 QUICK: Options = {"backup-upload-interval": 100, "enable-debug-command": "yes", "appendonly": "no"}
@@ -174,11 +174,17 @@ class BackupTest(SharedConfigTest):
         return [(seconds_of(row["from"]), seconds_of(row["to"]))
                 for row in self.backup("list", node=node)["backups"] if row["kind"] == kind]
 
+    def first_span(self) -> tuple[float, float]:
+        """The times of the first continuous backup. Raises NotYet if `backup list` shows none."""
+        spans = self.rows("continuous")
+        retry_unless(spans, "no continuous backup is listed")
+        return spans[0]
+
     def checkpoint(self, node: Node | None = None, ahead: float = 0) -> str:
         """Returns a restorable moment that has all writes so far, and will have no later one."""
 
         def restorable() -> float:
-            return max(last for _, last in self.rows("continuous", node))
+            return max((last for _, last in self.rows("continuous", node)), default=0)
 
         # A write counts from its shard's next mark, which may follow another shard's last one.
         now = time.time() + ahead + MARK_SECONDS

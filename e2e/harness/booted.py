@@ -17,7 +17,7 @@ from pathlib import Path
 
 from harness import EMPTY_ENV, ends, network, roots
 from harness.process import Process, children_of, complete, die_with_parent, run
-from harness.waits import wait_until
+from harness.waits import NotYet, retry_unless, wait_until
 
 _ROOT_ID = 0x6F000000  # On this machine. systemd reserves the range around it for containers.
 _USER_NAMESPACE = ("unshare", "--user", "--mount", "--propagation=private")
@@ -124,9 +124,13 @@ class BootedHost:
 
     def _await_boot(self) -> None:
         def booted() -> bool:
-            (self._pid,) = children_of(self._system.pid)
+            try:
+                (self._pid,) = children_of(self._system.pid)
+                name = Path(f"/proc/{self._pid}/comm").read_text("ascii")
+            except (OSError, ValueError) as error:
+                raise NotYet("the sandbox has no process 1") from error
             # Until then, a command could still see the files of this machine.
-            assert Path(f"/proc/{self._pid}/comm").read_text("ascii") == "systemd\n"
+            retry_unless(name == "systemd\n", name)
             return self.run("systemctl is-system-running", check=False) in ("running", "degraded")
 
         self._system.wait_ready(booted, _SECONDS, f"{self.address} has booted")

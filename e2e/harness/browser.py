@@ -8,7 +8,7 @@ from typing import Any
 
 from harness.process import die_with_parent
 from harness.settings import E2E
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 
 PHONE = {"viewport": {"width": 360, "height": 740}, "isMobile": True, "hasTouch": True}
 LAPTOP = {"viewport": {"width": 1280, "height": 800}}
@@ -29,8 +29,11 @@ class Browser:
         """Calls a method of the Driver in clients/browser.js."""
         assert self._process.stdin and self._process.stdout
         print(json.dumps([action, *words]), file=self._process.stdin, flush=True)
-        answer = json.loads(self._process.stdout.readline() or '{"error": "the browser has ended"}')
-        assert "error" not in answer, answer["error"]
+        line = self._process.stdout.readline()
+        assert line, "the browser has ended"
+        answer = json.loads(line)
+        # A script fails while the page loads, or before it has drawn what the script reads.
+        retry_unless("error" not in answer, answer.get("error"))
         return answer["result"]
 
     def open(self, url: str, device: Mapping[str, object] = LAPTOP,
@@ -53,7 +56,7 @@ class Browser:
 
         def shown() -> str:
             text: str = self.evaluate(f"document.querySelector({within!r})?.innerText ?? ''")
-            assert all(part in text for part in parts), text
+            retry_unless(all(part in text for part in parts), text)
             return text
 
         text: str = wait_until(shown, _SECONDS, f"{within} shows {parts}", pause=0.1)

@@ -3,7 +3,7 @@
 from harness.node import Node
 from harness.process import run
 from harness.slots import SLOT_COUNT
-from harness.waits import wait_until
+from harness.waits import NotYet, wait_until
 
 FORM_SECONDS = 60
 RESHARD_SECONDS = 180
@@ -78,9 +78,12 @@ class Cluster:
         return next(node for node in self.nodes if node.port == port)
 
     def replica_of(self, primary: Node) -> Node:
-        """The first node that follows `primary`."""
+        """The first node that follows `primary`. Raises NotYet if none does."""
         port = str(primary.port)
-        return next(one for one in self.nodes if one.info("replication").get("master_port") == port)
+        for node in self.nodes:
+            if node.info("replication").get("master_port") == port:
+                return node
+        raise NotYet(f"{primary} has no replica")
 
     def reshard(self, source, target, count):
         """Moves `count` slots from `source` to `target` and waits until all nodes know."""

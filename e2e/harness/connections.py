@@ -105,7 +105,7 @@ class ConnectionTest(E2eTest):
         connection = self.connect(name)
         connection.call("SET", name, LARGE_VALUE)
         send_all(connection, [("GET", name)] * UNREAD_REPLIES + [("ECHO", "end")])
-        wait_until(lambda: self.listed(name)["cmd"] == "echo", 10, "the requests have run")
+        wait_until(lambda: self.listed(name).get("cmd") == "echo", 10, "the requests have run")
         return connection
 
     def catch_up(self, reader: Connection) -> None:

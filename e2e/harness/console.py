@@ -6,7 +6,7 @@ from typing import Any, ClassVar
 from harness.browser import LAPTOP, Browser
 from harness.node import Node
 from harness.skewed import SkewedTest
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 
 _STEPS_SECONDS = 60  # The charts gain a point every ten seconds, and the page polls as often.
 Lines = dict[str, list[float | None]]
@@ -65,7 +65,7 @@ class BrowserTest(SkewedTest):
 
         def drawn() -> bool:
             points = self.lines(title).get(node.address, [])
-            assert sum(one is not None and one >= least for one in points) >= count, points
+            retry_unless(sum(one is not None and one >= least for one in points) >= count, points)
             return True
 
         wait_until(drawn, _STEPS_SECONDS, f"{title} of {node} reaches {least}", pause=0.3)

@@ -1,10 +1,9 @@
 """Reads the JSON from which the console draws its views."""
 
-import json
 from typing import Any
 
 from harness.node import Node
-from harness.on_call import page
+from harness.on_call import page_json
 from harness.waits import wait_until
 
 SECONDS = 45
@@ -12,13 +11,8 @@ SECONDS = 45
 
 def api(node: Node, path: str, login: str | None = None) -> Any:
     """The answer of a route under /api/, once the node has asked the other members."""
-
-    def answer() -> Any:
-        status, body = page(node, f"/api/{path}", login)
-        assert status == 200, (status, body)
-        return json.loads(body)
-
-    return wait_until(answer, SECONDS, f"/api/{path} answers", pause=0.05)
+    return wait_until(lambda: page_json(node, f"/api/{path}", login), SECONDS,
+                      f"/api/{path} answers", pause=0.05)
 
 
 def measured(node: Node, path: str, login: str | None = None) -> Any:

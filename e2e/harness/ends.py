@@ -1,6 +1,6 @@
 """The record of unexpected ends of slotmesh's programs, and the evidence that reveals them.
 
-An end is recorded instead of raised, because a wait, a thread or an `except` would swallow an
+An end is recorded instead of raised, because a thread or an `except` would swallow an
 exception. E2eTest turns the record into a failure. Any thread may call these functions.
 """
 

@@ -8,7 +8,7 @@ from harness.fake_aws import FakeAws
 from harness.node import Node
 from harness.s3 import ACCESS_KEY, SECRET_KEY
 from harness.shared_config import SECONDS
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 
 
 class FakeAwsTest(BackupTest):
@@ -45,7 +45,8 @@ class FakeAwsTest(BackupTest):
 
     def await_error(self, node: Node, text: str) -> None:
         def shown() -> bool:
-            self.assertIn(text, node.info("persistence").get("backup_error", ""))
+            error = node.info("persistence").get("backup_error", "")
+            retry_unless(text in error, error)
             return True
 
         wait_until(shown, SECONDS, "the node shows the error", pause=0.1)

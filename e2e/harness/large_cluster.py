@@ -1,11 +1,10 @@
 """A cluster of many shards with one replica each, with checks that stay cheap at that size."""
 
-import json
 from collections.abc import Callable, Sequence
 
 from harness.cluster import Cluster
 from harness.node import Node
-from harness.on_call import page
+from harness.on_call import page, page_json
 from harness.process import run
 from harness.recording import value
 from harness.slots import SLOT_COUNT, hash_slot
@@ -42,7 +41,7 @@ class LargeCluster(Cluster):
     def voters(self) -> list[Node]:
         if self.settings.kind != "slotmesh":
             return []
-        shards = json.loads(page(self.nodes[0], "/api/cluster")[1])["shards"]
+        shards = page_json(self.nodes[0], "/api/cluster")["shards"]
         voting = {one["address"] for shard in shards for one in shard["members"] if one["voter"]}
         return [node for node in self.nodes if node.address in voting]
 

@@ -14,10 +14,10 @@ from pathlib import Path
 from typing import Any
 
 from harness import network
-from harness.process import attempt
+from harness.process import attempt, check_exit, result_in
 from harness.resp import Connection
 from harness.settings import Settings
-from harness.waits import PATIENCE, node_timeout, wait_until
+from harness.waits import PATIENCE, node_timeout, retry_unless, wait_until
 
 _SSH = 'host=$(dirname "$0")/../$1; shift; HOST_FOLDER=$host exec $(cat "$host.enter") "$@"'
 _SUDO = 'exec "$@" --dir "$HOST_FOLDER"'
@@ -86,8 +86,7 @@ class Machines:
 
     def shell(self, script: str) -> str:
         code, output = self.attempt(script)
-        if code != 0:
-            raise AssertionError(f"{script} gave {code}:\n{output}")
+        check_exit(script, code, output)
         return output
 
     def machine(self, host: str, words: str) -> str:
@@ -95,7 +94,14 @@ class Machines:
 
     def tool(self, words: str) -> Any:
         """The tool's JSON, also that of an error."""
-        return json.loads(self.attempt(f"slotmesh --profile prod -o json {words} 2>/dev/null")[1])
+        return json.loads(self._json_text(words))
+
+    def result(self, words: str) -> Any:
+        """Like tool(), but raises CommandFailed for an error."""
+        return result_in(self._json_text(words))
+
+    def _json_text(self, words: str) -> str:
+        return self.attempt(f"slotmesh --profile prod -o json {words} 2>/dev/null")[1]
 
     def form(self, nodes: int, hosts: str = "") -> None:
         """Runs the three commands. `hosts` has the options of init, by default for all hosts."""
@@ -121,8 +127,8 @@ class Machines:
     def await_findings(self, *states: str) -> None:
         """Waits until `check` has no other findings than these."""
         def is_so() -> bool:
-            findings = self.tool("check")["findings"]
-            assert {finding["state"] for finding in findings} <= set(states), findings
+            findings = self.result("check")["findings"]
+            retry_unless({finding["state"] for finding in findings} <= set(states), findings)
             return True
 
         wait_until(is_so, 10, "the cluster has settled")

@@ -3,13 +3,15 @@
 import re
 import urllib.request
 
+from harness.waits import SLOWNESS
+
 _SAMPLE = re.compile(r"^([a-zA-Z_:][\w:]*)(?:\{(.*)\})?\s+(\S+)")
 _LABEL = re.compile(r'(\w+)="((?:\\.|[^"\\])*)"')
 
 
 def fetch(address):
     """The text of /metrics at host:port."""
-    with urllib.request.urlopen(f"http://{address}/metrics", timeout=10) as response:
+    with urllib.request.urlopen(f"http://{address}/metrics", timeout=10 * SLOWNESS) as response:
         return response.read().decode()
 
 

@@ -13,9 +13,9 @@ from typing import Any
 
 from harness import metrics
 from harness.node import Node
-from harness.process import complete, run
+from harness.process import complete, result_in, run
 from harness.settings import Settings
-from harness.waits import PATIENCE, wait_until
+from harness.waits import PATIENCE, SLOWNESS, NotYet, retry_unless, wait_until
 
 Finding = dict[str, Any]
 _SECONDS = 15
@@ -27,15 +27,22 @@ def page(node: Node, path: str, login: str | None = None, method: str = "GET") -
     if login is not None:
         request.add_header("Authorization", f"Basic {base64.b64encode(login.encode()).decode()}")
     try:
-        with urllib.request.urlopen(request, timeout=10) as response:
+        with urllib.request.urlopen(request, timeout=10 * SLOWNESS) as response:
             return response.status, response.read().decode()
     except urllib.error.HTTPError as error:
         return error.code, error.read().decode()
 
 
+def page_json(node: Node, path: str, login: str | None = None) -> Any:
+    """The value of a page in JSON. Raises NotYet for any other status than 200."""
+    status, body = page(node, path, login)
+    retry_unless(status == 200, (status, body))
+    return json.loads(body)
+
+
 def shown_member(observer: Node, member: Node) -> dict[str, Any]:
     """What the console of `observer` shows about the member of a shard. Empty if it has none."""
-    shards = json.loads(page(observer, "/api/cluster")[1])["shards"]
+    shards = page_json(observer, "/api/cluster")["shards"]
     members = (one for shard in shards for one in shard["members"])
     return next((one for one in members if one["address"] == member.address), {})
 
@@ -67,7 +74,7 @@ class Operator:
     def findings(self, node: Node, command: str = "check") -> list[Finding]:
         """The errors and warnings that `slotmesh check` or `slotmesh status` shows."""
         words = [self._cli, command, "--node", node.address, "-o", "json"]
-        shown = json.loads(run(words, check=False))
+        shown = result_in(run(words, check=False))
         return [one for one in shown["findings"] if one["severity"] in ("error", "warning")]
 
     def await_state(
@@ -82,8 +89,8 @@ class Operator:
         def shown() -> Finding:
             findings = self.findings(node)
             matching = [one for one in findings[: 1 if first else None] if one["state"] == state]
-            assert matching and (matching[0]["command"] or not command), findings
-            self._assert_shown_everywhere(node, matching[0])
+            retry_unless(matching and (matching[0]["command"] or not command), findings)
+            self._retry_unless_shown_everywhere(node, matching[0])
             return matching[0]
 
         return wait_until(shown, _SECONDS, f"{node} shows {state}", pause=0.1)
@@ -93,26 +100,27 @@ class Operator:
 
         def shown() -> Finding:
             findings = self.findings(node)
-            assert findings and findings[0]["state"] == state, findings
+            retry_unless(findings and findings[0]["state"] == state, findings)
             return findings[0]
 
         return wait_until(shown, _SECONDS, f"check on {node} shows {state}", pause=0.1)
 
-    def _assert_shown_everywhere(self, node: Node, finding: Finding) -> None:
+    def _retry_unless_shown_everywhere(self, node: Node, finding: Finding) -> None:
         state, severity = finding["state"], finding["severity"]
         words = [self._cli, "check", "--node", node.address]
         text = complete(words, capture_output=True, timeout=60)
-        assert severity != "error" or text.returncode != 0, text
+        retry_unless(severity != "error" or text.returncode != 0, text)
         lines = [line.strip() for line in text.stdout.splitlines()]
-        assert not finding["command"] or finding["command"] in lines, text
-        assert state in [one["state"] for one in self.findings(node, "status")], "status"
-        shown = json.loads(page(node, "/api/cluster")[1])["findings"]
-        assert (state, severity) in [(one["state"], one["severity"]) for one in shown], "console"
-        assert state in page(node, "/healthz")[1].splitlines()[-1].split(","), "/healthz"
-        assert state in node.cluster_info()["cluster_findings"].split(","), "CLUSTER INFO"
+        retry_unless(not finding["command"] or finding["command"] in lines, text)
+        retry_unless(state in [one["state"] for one in self.findings(node, "status")], "status")
+        shown = [(one["state"], one["severity"])
+                 for one in page_json(node, "/api/cluster")["findings"]]
+        retry_unless((state, severity) in shown, "console")
+        retry_unless(state in page(node, "/healthz")[1].splitlines()[-1].split(","), "/healthz")
+        retry_unless(state in node.cluster_info()["cluster_findings"].split(","), "CLUSTER INFO")
         scrape = metrics.fetch(node.metrics_address)
         counted = metrics.total(scrape, "slotmesh_cluster_findings", state=state, severity=severity)
-        assert counted > 0, "metrics"
+        retry_unless(counted > 0, "metrics")
 
     def type_command(self, command: str) -> str:
         """Like try_command(), for a command that must succeed. Returns its output."""
@@ -159,8 +167,9 @@ class Operator:
 
         def healthy() -> bool:
             for node in nodes:
-                assert node.cluster_info()["cluster_health"] == "ok", (node, self.findings(node))
-                assert page(node, "/healthz") == (200, "ok\n"), node
+                if node.cluster_info()["cluster_health"] != "ok":
+                    raise NotYet(node, self.findings(node))
+                retry_unless(page(node, "/healthz") == (200, "ok\n"), node)
             return not self.findings(nodes[0])
 
         wait_until(healthy, _SECONDS, "the cluster is healthy", pause=0.1)

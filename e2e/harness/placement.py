@@ -12,12 +12,12 @@ from typing import Any
 from harness.cluster import Cluster
 from harness.node import HostNode, Node
 from harness.on_call import Finding, Operator
-from harness.process import attempt, json_in
+from harness.process import attempt, check_exit, json_in
 from harness.resp import RespError
 from harness.settings import Settings
 from harness.slots import SLOT_COUNT, tag_of_each_slot
 from harness.suite import E2eTest
-from harness.waits import PATIENCE, wait_until
+from harness.waits import PATIENCE, retry_unless, wait_until
 
 SECONDS = 30
 _LISTS = 32
@@ -116,7 +116,7 @@ class PlacementTest(E2eTest):
     def tool(self, *words: object, code: int = 0) -> str:
         found, output = attempt(self.settings.cli_binary, "--node", self.running()[0].address,
                                 *words, timeout=2 * SECONDS * PATIENCE)
-        self.assertEqual(found, code, f"{words}\n{output}")
+        check_exit(words, found, output, code)
         return output
 
     def json(self, *words: object, code: int = 0) -> Any:
@@ -144,6 +144,7 @@ class PlacementTest(E2eTest):
         text = (asked or self.running()[0]).call("CLUSTER", "NODES").decode()
         rows = sorted(line.split() for line in text.splitlines())
         by_address = {node.address: node for node in self.nodes}
+        retry_unless(all(row[1].partition("@")[0] in by_address for row in rows), text)
         return [[by_address[row[1].partition("@")[0]]
                  for row in (primary, *(one for one in rows if one[3] == primary[0]))]
                 for primary in rows if primary[3] == "-" and (primary[8:] or not with_slots)]
@@ -154,13 +155,14 @@ class PlacementTest(E2eTest):
         def agreed() -> Shards:
             shards = self.shards()
             for node in itertools.chain(*shards):
-                assert self.shards(asked=node) == shards, node
-                assert node.cluster_info()["cluster_state"] == "ok", node
-                assert node.info("replication").get("master_link_status", "up") == "up", node
+                retry_unless(self.shards(asked=node) == shards, node)
+                retry_unless(node.cluster_info()["cluster_state"] == "ok", node)
+                retry_unless(node.info("replication").get("master_link_status", "up") == "up", node)
             for shard in self.shards(with_slots=True):
-                assert shard[0].info("replication")["in_sync_copies"] == str(len(shard)), shard
+                copies = shard[0].info("replication").get("in_sync_copies")
+                retry_unless(copies == str(len(shard)), shard)
             states = {one["state"] for one in self.operator.findings(self.nodes[0])}
-            assert states <= {"copies-together"}, states
+            retry_unless(states <= {"copies-together"}, states)
             return shards
 
         found: Shards = wait_until(agreed, SECONDS, "the roles have settled", pause=0.2)
@@ -189,7 +191,7 @@ class PlacementTest(E2eTest):
         def spread() -> bool:
             votes = collections.Counter(self.cluster.node_of(row["port"]).machine
                                         for row in self.json("nodes")["nodes"] if row["voter"])
-            assert votes.total() % 2 == 1 and 2 * max(votes.values()) < votes.total(), votes
+            retry_unless(votes.total() % 2 == 1 and 2 * max(votes.values()) < votes.total(), votes)
             return True
 
         wait_until(spread, SECONDS, "no machine has a majority of the votes", pause=0.2)

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from harness import NO_METADATA, ends
-from harness.waits import PATIENCE, wait_until
+from harness.waits import PATIENCE, NotYet, wait_until
 
 _PR_SET_PDEATHSIG = 1
 _LIBC = ctypes.CDLL("libc.so.6", use_errno=True)
@@ -147,6 +147,16 @@ def complete(command: Iterable[object], **options: Any) -> subprocess.CompletedP
     return done
 
 
+class CommandFailed(NotYet):
+    """A program has refused or failed. A wait retries after this, as after an error reply."""
+
+
+def check_exit(command: object, code: int, output: str, expected: int = 0) -> None:
+    """Raises CommandFailed unless the command has ended with the expected code."""
+    if code != expected:
+        raise CommandFailed(f"{command} gave {code}:\n{output}")
+
+
 def run(command, timeout=120, check=True, stdin=None, folder=None):
     """Runs a program to its end; its output, standard error in it. Raises with it on failure."""
     words = [str(word) for word in command]
@@ -158,14 +168,24 @@ def run(command, timeout=120, check=True, stdin=None, folder=None):
         timeout=timeout * PATIENCE,
         cwd=folder,
     )
-    if check and done.returncode != 0:
-        raise AssertionError(f"{' '.join(words)} gave {done.returncode}:\n{done.stdout}")
+    if check:
+        check_exit(" ".join(words), done.returncode, done.stdout)
     return done.stdout
 
 
 def json_in(output: str) -> Any:
     """The object in the tool's output. Warnings may precede it, and an error's text may follow."""
     return json.JSONDecoder().raw_decode(output[output.index("{"):])[0]
+
+
+def result_in(output: str) -> Any:
+    """Like json_in, but raises CommandFailed if the tool has printed an error or no object.
+
+    The exit code cannot show that for `check`, which also exits with 1 if it has findings.
+    """
+    if "{" not in output or "error" in (result := json_in(output)):
+        raise CommandFailed(output)
+    return result
 
 
 def attempt(

@@ -15,6 +15,7 @@ from harness.ports import lease_port
 from harness.process import Process
 from harness.s3 import ACCESS_KEY, SECRET_KEY
 from harness.settings import SEAWEED_PACKAGE, conda_folder
+from harness.waits import NotYet
 
 _WEED = os.path.join(conda_folder(SEAWEED_PACKAGE), "bin", "weed")
 
@@ -54,7 +55,8 @@ class Seaweed:
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port)) as connection:
             connection.request(method, path, body, headers)
             reply = connection.getresponse()
-            assert reply.status == 200, (reply.status, reply.read())
+            if reply.status != 200:
+                raise NotYet(reply.status, reply.read())
             return reply.headers
 
     def start(self) -> None:

@@ -40,8 +40,12 @@ class ShardWriters:
     def await_writes(self) -> None:
         """Waits until each shard has acknowledged a write that was sent after this call."""
         since = time.monotonic()
-        wait_until(lambda: all(client.acknowledged[-2] > since for client in self._clients),
-                   _WRITE_SECONDS, "each shard acknowledges writes")
+
+        def has_written(client: CountingClient) -> bool:
+            return len(client.acknowledged) >= 2 and client.acknowledged[-2] > since
+
+        wait_until(lambda: all(map(has_written, self._clients)), _WRITE_SECONDS,
+                   "each shard acknowledges writes")
 
     def acknowledged(self) -> int:
         return sum(len(client.values) for client in self._clients)

@@ -5,11 +5,11 @@ from typing import Any
 
 from harness.cluster import Cluster
 from harness.node import Node
-from harness.process import attempt, json_in
+from harness.process import attempt, check_exit, json_in, result_in
 from harness.resp import Connection, RespError
 from harness.single_port import Options, SinglePortNode
 from harness.suite import E2eTest
-from harness.waits import PATIENCE, SLOWNESS, node_timeout, wait_until
+from harness.waits import PATIENCE, SLOWNESS, node_timeout, retry_unless, wait_until
 
 SECONDS = 20
 
@@ -60,19 +60,24 @@ class SharedConfigTest(E2eTest):
         variables = {"SLOTMESH_NODE": asked.address, "SLOTMESH_PASSWORD": self.password}
         got, output = attempt(self.settings.cli_binary, *self.tool_options, *words,
                               timeout=SECONDS * PATIENCE, environment={**os.environ, **variables})
-        self.assertIn(code, (got, None), f"{words} gave {got}: {output}")
+        if code is not None:
+            check_exit(words, got, output, code)
         return output
 
     def json(self, *words: object, node: Node | None = None, code: int | None = 0) -> Any:
         return json_in(self.tool("-o", "json", *words, node=node, code=code))
 
+    def all_findings(self, node: Node | None = None) -> Any:
+        """The findings of `check`, including its notes."""
+        return result_in(self.tool("-o", "json", "check", node=node, code=None))["findings"]
+
     def await_findings(self, states: set[str], node: Node | None = None) -> None:
         """Waits until `check` reports exactly these errors and warnings."""
 
         def shown() -> bool:
-            findings = self.json("check", node=node, code=None)["findings"]
+            findings = self.all_findings(node)
             serious = {one["state"] for one in findings if one["severity"] in ("error", "warning")}
-            assert serious == states, findings
+            retry_unless(serious == states, findings)
             return True
 
         wait_until(shown, SECONDS, f"check reports {states or 'nothing'}", pause=0.1)

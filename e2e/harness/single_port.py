@@ -13,7 +13,7 @@ from harness.process import run
 from harness.resp import Connection
 from harness.settings import Settings
 from harness.suite import E2eTest, slotmesh_only
-from harness.waits import SLOWNESS, wait_until
+from harness.waits import SLOWNESS, retry_unless, wait_until
 
 Options = dict[str, object]
 SETTLE_SECONDS = 30
@@ -100,6 +100,7 @@ class SinglePortCluster(Cluster):
 
         def owner() -> SinglePortNode | None:
             rows = {(row["number"], row.get("user", "")): row for row in self.databases()}
+            retry_unless((number, user) in rows, rows)
             address = rows[number, user]["address"]
             return next((node for node in self.primaries() if node.address == address), None)
 

@@ -1,8 +1,11 @@
 """Slots that move as users move them, and data to move with them."""
 
+from typing import Any
+
 from harness import metrics
+from harness.node import Node
 from harness.slots import hash_slot, tag_of_each_slot
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 
 FENCE_HISTOGRAM = "slotmesh_migration_fence_duration_seconds"
 BIG_KEY = "{big}hash"
@@ -40,11 +43,18 @@ def begin_move(slot, source, target):
     assert source.call("CLUSTER", "MIGRATESLOTS", *words) == "OK"
 
 
+def newest_move(node: Node) -> dict[str, Any]:
+    """The first row of migrations(). Raises NotYet if the node has none."""
+    rows = migrations(node)
+    retry_unless(rows, f"{node} lists no move")
+    return rows[0]
+
+
 def await_move(source):
     """Waits until the newest move has ended, and gives its row."""
 
     def ended():
-        newest = migrations(source)[0]
+        newest = newest_move(source)
         return newest if newest["state"] in ("success", "failed", "cancelled") else None
 
     return wait_until(ended, _MOVE_SECONDS, "the move has ended")

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from harness import transcripts
 from harness.ports import lease_ports
-from harness.process import attempt
+from harness.process import CommandFailed, attempt
 from harness.settings import ROOT, Settings
 from harness.transcripts import Step
 from harness.waits import PATIENCE, Timeout, node_timeout, wait_until
@@ -104,7 +104,7 @@ class Terminal(contextlib.ExitStack):
         self.expect(command, "...")
 
     def expect(self, command: str, shown: str) -> None:
-        """Raises AssertionError unless the command prints `shown`."""
+        """Raises CommandFailed unless the command prints `shown`."""
         step = Step(self.localised(command), self.localised(shown))
         code, output = self._attempt(step.command)
 
@@ -121,8 +121,8 @@ class Terminal(contextlib.ExitStack):
             with contextlib.suppress(Timeout):
                 wait_until(repeat, self.settle_seconds, command, pause=0.2)
         if not step.accepts(code, output):
-            raise AssertionError(f"$ {step.command}\nThe page shows:\n{step.shown}\n"
-                                 f"The command exited with {code} and printed:\n{output}")
+            raise CommandFailed(f"$ {step.command}\nThe page shows:\n{step.shown}\n"
+                                f"The command exited with {code} and printed:\n{output}")
 
     def follow(self, page: str) -> None:
         """Runs all examples of a page's text in their order."""

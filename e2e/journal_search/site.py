@@ -10,7 +10,7 @@ from harness.node import Node
 from harness.resp import Connection
 from harness.single_port import SETTLE_SECONDS, Options, SinglePortCluster, SinglePortNode
 from harness.slots import SLOT_COUNT, tag_of_each_slot
-from harness.waits import node_timeout, wait_until
+from harness.waits import node_timeout, retry_unless, wait_until
 from journal_search import states, workload
 from journal_search.generators import Command, Place, rows_of
 
@@ -103,7 +103,9 @@ class Site:
 
     def _await_library(self) -> None:
         def code(node: Node) -> object:
-            return node.call("FUNCTION", "LIST", "WITHCODE")[0][-1]
+            libraries = node.call("FUNCTION", "LIST", "WITHCODE")
+            retry_unless(libraries, f"{node} has no library")
+            return libraries[0][-1]
 
         first, second = self.primaries
         wait_until(lambda: code(first) == code(second), SETTLE_SECONDS, "the library has spread")

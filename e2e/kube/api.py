@@ -6,7 +6,7 @@ import ssl
 from collections.abc import Iterator
 from typing import Any
 
-from harness.waits import PATIENCE
+from harness.waits import PATIENCE, NotYet
 
 Object = dict[str, Any]
 
@@ -15,7 +15,9 @@ CONFLICT = 409
 _REQUEST_SECONDS = 10 * PATIENCE
 
 
-class ApiError(Exception):
+class ApiError(NotYet):
+    """An error reply of the API server. A wait retries after it."""
+
     def __init__(self, status: int, text: str) -> None:
         super().__init__(f"{status}: {text}")
         self.status = status

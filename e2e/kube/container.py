@@ -85,9 +85,12 @@ class Container:
 
     def _find_process(self) -> bool:
         """True once the grandchild of the outer process has entered the image's root."""
-        (unshare,) = children_of(self._outer.pid)
-        (self._pid,) = children_of(unshare)
-        return os.readlink(f"/proc/{self._pid}/root") != "/"
+        try:
+            (unshare,) = children_of(self._outer.pid)
+            (self._pid,) = children_of(unshare)
+            return os.readlink(f"/proc/{self._pid}/root") != "/"
+        except (OSError, ValueError):  # One of the processes has not started, or has ended.
+            return False
 
     def source_of(self, target: str) -> Path:
         """The folder that is mounted at `target`."""

@@ -3,12 +3,12 @@
 import base64
 import collections
 import contextlib
-import json
 from collections.abc import Iterator
 from typing import Any
 
+from harness.process import CommandFailed, result_in
 from harness.resp import Connection
-from harness.waits import PATIENCE, SLOWNESS, wait_until
+from harness.waits import PATIENCE, SLOWNESS, retry_unless, wait_until
 from kube.api import Object
 from kube.client import Client
 from kube.cluster import Cluster
@@ -67,8 +67,11 @@ class Deployment:
     def slotmesh(self, pod: Pod, subcommand: str) -> Object:
         """Runs the command line in a pod. This costs less CPU than `kubectl exec`."""
         assert pod.container
-        output, _ = pod.container.spawn(["slotmesh", subcommand, "-o", "json"]).communicate()
-        return json.loads(output)
+        try:
+            output, _ = pod.container.spawn(["slotmesh", subcommand, "-o", "json"]).communicate()
+        except ProcessLookupError as error:
+            raise CommandFailed(error) from error
+        return result_in(output.decode())
 
     def client(self, timeout: float = _TIMEOUT_SECONDS) -> Client:
         return Client(lambda: self._cluster.endpoints(self.name, self.namespace), self.login,
@@ -101,34 +104,35 @@ class Deployment:
         return {pod_name(member): member for member in status["nodes"]}
 
     def _settled(self, size: int) -> Object:
-        """The cluster's status. Raises the first reason why the cluster has not settled."""
+        """The cluster's status. Raises NotYet with the first reason why it has not settled."""
         pods = self.pods()
-        _require(set(pods) == {f"{self.name}-{n}" for n in range(size)}, f"pods: {sorted(pods)}")
+        retry_unless(set(pods) == {f"{self.name}-{n}" for n in range(size)}, sorted(pods))
         serving = {host for host, _ in self._cluster.endpoints(self.name, self.namespace)}
         for name, pod in pods.items():
-            _require(pod.address in serving, f"{name} is not an endpoint of the service")
-            _require(pod.probes and pod.probes.passes(READINESS), f"{name} is not ready")
+            retry_unless(pod.address in serving, f"{name} is not an endpoint of the service")
+            retry_unless(pod.probes and pod.probes.passes(READINESS), f"{name} is not ready")
         status = self.slotmesh(pods[f"{self.name}-0"], "status")
         self._check_members(status["nodes"], pods)
         self._check_shards(status["nodes"])
         for name, pod in pods.items():
             findings = self.slotmesh(pod, "check")["findings"]
-            _require(not findings, f"{name} finds {findings}")
+            retry_unless(not findings, f"{name} finds {findings}")
         return status
 
     def _check_members(self, members: list[Object], pods: dict[str, Pod]) -> None:
         found = sorted((pod_name(m), m["host"], m["zone"], m["health"]) for m in members)
         due = sorted((name, pod.address, zone_of(pod.node), "online") for name, pod in pods.items())
-        _require(found == due, f"the members are {found}, not {due}")
+        retry_unless(found == due, f"the members are {found}, not {due}")
         votes = collections.Counter(member["zone"] for member in members if member["voter"])
-        _require(2 * max(votes.values()) < votes.total(), f"one zone has a majority: {votes}")
+        retry_unless(2 * max(votes.values(), default=0) < votes.total(),
+                     f"one zone has a majority: {votes}")
 
     def _check_shards(self, members: list[Object]) -> None:
         zones = collections.defaultdict(list)
         for member in members:
             zones[member["shard"]].append(member["zone"])
         slots = [member["slot_count"] for member in members if member["role"] == "primary"]
-        _require(len(slots) == len(members) // self._shard_size, f"primaries' slots: {slots}")
-        _require(max(slots) < 1.1 * min(slots), f"the slots are uneven: {slots}")
-        _require(all(len(set(shard)) >= self._shard_size for shard in zones.values()),
-                 f"a shard lacks a copy in another zone: {list(zones.values())}")
+        retry_unless(len(slots) == len(members) // self._shard_size, f"primaries' slots: {slots}")
+        retry_unless(max(slots) < 1.1 * min(slots), f"the slots are uneven: {slots}")
+        retry_unless(all(len(set(shard)) >= self._shard_size for shard in zones.values()),
+                     f"a shard lacks a copy in another zone: {list(zones.values())}")

@@ -23,7 +23,7 @@ from harness.settings import ROOT, Settings
 from harness.single_port import SinglePortCluster, SinglePortNode
 from harness.synced_shard import form_shard
 from harness.tls import Certificates, TlsNode
-from harness.waits import wait_until
+from harness.waits import Timeout, wait_until
 
 from promises import descriptors
 
@@ -283,7 +283,7 @@ def collect(settings: Settings, folder: str, stack, known: set[str]) -> set[str]
 
     try:
         wait_until(complete, _SHOWS_SECONDS, "everything is there")
-    except AssertionError:
+    except Timeout:
         pass  # The caller names what is missing.
     return found
 

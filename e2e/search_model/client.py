@@ -43,7 +43,10 @@ class Client:
         reply = self.send(next(node for node in self.nodes if node.is_running()), command)
         for _ in range(_REDIRECTIONS):
             if isinstance(reply, RespError) and reply.code in ("MOVED", "ASK"):
-                node = next(node for node in self.nodes if str(reply).endswith(f":{node.port}"))
+                node = next((one for one in self.nodes if str(reply).endswith(f":{one.port}")),
+                            None)
+                if node is None:
+                    break
                 asking = [("ASKING",)] if reply.code == "ASK" else []
                 reply = self.send(node, *asking, command)
         if isinstance(reply, Exception):

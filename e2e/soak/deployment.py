@@ -52,15 +52,15 @@ class Deployment(Machines):
 
     def nodes(self, role: str) -> list[dict[str, Any]]:
         """The rows of `status` with this role."""
-        rows = wait_until(lambda: self.tool("status")["nodes"], 20, "a member tells the status")
+        rows = wait_until(lambda: self.result("status")["nodes"], 20, "a member tells the status")
         return [row for row in rows if row["role"] == role]
 
     def shard_of_database(self, number: int) -> str:
-        rows = wait_until(lambda: self.tool("database list")["databases"], 20, "a member answers")
+        rows = wait_until(lambda: self.result("database list")["databases"], 20, "a member answers")
         return next(row["shard"] for row in rows if row["number"] == number)
 
     def await_no_moves(self) -> None:
-        wait_until(lambda: not self.tool("status")["migrations"], 20, "all moves have ended")
+        wait_until(lambda: not self.result("status")["migrations"], 20, "all moves have ended")
 
     def admin(self, node: dict[str, Any]) -> Endpoint:
         return self.endpoint(node["host"], node["tls_port"], "admin")

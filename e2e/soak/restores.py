@@ -59,8 +59,9 @@ class Restores:
         shutil.rmtree(folder)
 
     def _latest(self) -> float:
-        rows = self._cluster.tool(f"backup list {self._cluster.repository}")["backups"]
-        return max(seconds_of(row["to"]) for row in rows if row["kind"] == "continuous")
+        rows = self._cluster.result(f"backup list {self._cluster.repository}")["backups"]
+        times = (seconds_of(row["to"]) for row in rows if row["kind"] == "continuous")
+        return max(times, default=0)
 
     def _check(self, connection: Connection, bank: Bank, moment: float) -> None:
         # The last writes of a killed primary have no mark, and count from its replacement.

@@ -11,7 +11,7 @@ from harness.process import run
 from harness.resp import RespError
 from harness.slots import SLOT_COUNT
 from harness.suite import E2eTest, slotmesh_only
-from harness.waits import wait_until
+from harness.waits import text_if_present, wait_until
 
 KEY = "{06S}"  # In slot 0.
 
@@ -110,7 +110,7 @@ class AddressesTest(E2eTest):
 
         def together():
             return all(addresses_in(node.call("CLUSTER", "NODES").decode()) == expected
-                       and addresses_in(read(conf_of(node))) == expected
+                       and addresses_in(text_if_present(conf_of(node))) == expected
                        and node.cluster_info()["cluster_state"] == "ok" for node in nodes)
 
         wait_until(together, 30, f"all nodes list {expected}")

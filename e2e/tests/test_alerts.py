@@ -431,7 +431,8 @@ class ReplicationAlertsTest(AlertTest):
 
         replica.kill()
         await_value(primary, "slotmesh_shard_in_sync_copies", 1)
-        wait_until(lambda: write(primary, ["key"])[0].code == "NOREPLICAS", 10, "writes stop")
+        wait_until(lambda: [error.code for error in write(primary, ["key"])] == ["NOREPLICAS"], 10,
+                   "writes stop")
         recording.passes(6)
         recording.fires("SlotmeshCopiesOutOfSync", primary)
         recording.fires("SlotmeshWritesRefused", primary, reason="min-in-sync")

@@ -9,7 +9,7 @@ from harness.cluster import Cluster
 from harness.recording import await_value, value
 from harness.shifted_clock import ShiftedClock
 from harness.single_port import SinglePortCluster
-from harness.slot_moves import await_move, begin_move, migrations
+from harness.slot_moves import await_move, begin_move, newest_move
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
 from harness.synced_shard import form_shard
@@ -207,7 +207,7 @@ class MoveAlertsTest(AlertTest):
         self.await_state("waiting-to-pause")
 
     def await_state(self, state):
-        wait_until(lambda: migrations(self.source)[0]["state"] == state, 30, f"the move is {state}")
+        wait_until(lambda: newest_move(self.source)["state"] == state, 30, f"the move is {state}")
 
     @causes("SlotmeshMigrationsAborted")
     def test_moves_abort(self):

@@ -10,7 +10,7 @@ from harness.process import run
 from harness.resp import RespError
 from harness.slots import SLOT_COUNT
 from harness.suite import E2eTest, slotmesh_only
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 
 
 class Forwarder:
@@ -55,6 +55,13 @@ def lines_of(node):
     """id -> its line of CLUSTER NODES, in words."""
     lines = node.call("CLUSTER", "NODES").decode().splitlines()
     return {line.split()[0]: line.split() for line in lines}
+
+
+def line_of(node, name):
+    """The words of the line about the member with this id. Raises NotYet if there is none."""
+    lines = lines_of(node)
+    retry_unless(name in lines, lines)
+    return lines[name]
 
 
 @slotmesh_only("announcements")
@@ -103,7 +110,7 @@ class AnnounceTest(E2eTest):
                   "cluster-announce-ip", "127.0.0.9", "cluster-announce-client-ipv4", "192.0.2.1",
                   "cluster-replica-no-failover", "yes")
         self.assertIn("one.example", lines_of(node)[name][1])
-        wait_until(lambda: lines_of(other)[name][1] ==
+        wait_until(lambda: line_of(other, name)[1] ==
                    f"192.0.2.1:{node.port}@{node.port + 10000},one.example", 5,
                    "another node shows it")
         self.assertIn("nofailover", lines_of(other)[name][2])
@@ -111,7 +118,7 @@ class AnnounceTest(E2eTest):
             other.call("SET", "{06S}", "v")
         node.call("CONFIG", "SET", "cluster-announce-hostname", "", "cluster-announce-ip", "",
                   "cluster-announce-client-ipv4", "", "cluster-replica-no-failover", "no")
-        wait_until(lambda: lines_of(other)[name][1:3] ==
+        wait_until(lambda: line_of(other, name)[1:3] ==
                    [f"127.0.0.1:{node.port}@{node.port + 10000}", "master"], 5,
                    "another node shows that it is gone")
         self.wait_ok(nodes)
@@ -123,13 +130,13 @@ class AnnounceTest(E2eTest):
         primary.call("CONFIG", "SET", "cluster-announce-client-port", "1")
         primary.call("CLUSTER", "ADDSLOTSRANGE", "0", "16383")
         primary.call("CLUSTER", "MEET", "127.0.0.1", replica.port)
-        wait_until(lambda: ":1@" in lines_of(replica).get(name, ["", ""])[1], 20,
+        wait_until(lambda: ":1@" in line_of(replica, name)[1], 20,
                    "another node shows the port")
         self.wait_ok([primary, replica])
         replica.call("CLUSTER", "REPLICATE", name)
         with self.assertRaisesRegex(RespError, "MOVED 0 127.0.0.1:1$"):
             replica.call("SET", "{06S}", "v")
-        wait_until(lambda: replica.call("ROLE")[3] == b"connected", 20, "the replica connects")
+        wait_until(lambda: replica.call("ROLE")[3:4] == [b"connected"], 20, "the replica connects")
 
     def test_the_log_has_each_outage_and_no_loss_after_a_clean_restart(self):
         folder = self.path(self._testMethodName)
@@ -163,7 +170,7 @@ class AnnounceTest(E2eTest):
         moved.stop()
         moved.move_to("127.0.0.5")
         moved.start()
-        wait_until(lambda: lines_of(nodes[1])[name][1].startswith("127.0.0.5:"), 30,
+        wait_until(lambda: line_of(nodes[1], name)[1].startswith("127.0.0.5:"), 30,
                    "the others know the new address")
         self.wait_ok(nodes)
         self.assertEqual(moved.call("SET", "{06S}", "v"), "OK")
@@ -186,7 +193,7 @@ class AnnounceTest(E2eTest):
         self.wait_ok(nodes)
         self.assertEqual(set(lines_of(nodes[2])), names)
         name = nodes[2].node_id()
-        wait_until(lambda: lines_of(nodes[1])[name][1].startswith("127.0.0.14:"), 10,
+        wait_until(lambda: line_of(nodes[1], name)[1].startswith("127.0.0.14:"), 10,
                    "the others know the new address")
 
     def test_replicas_follow_and_take_over_at_addresses_of_their_own(self):

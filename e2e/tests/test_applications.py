@@ -117,7 +117,7 @@ class Run:
 
 def await_copies(cluster):
     def all_in_sync():
-        copies = [node.info("replication")["in_sync_copies"] for node in cluster.primaries()]
+        copies = [node.info("replication").get("in_sync_copies") for node in cluster.primaries()]
         return copies == ["2"] * 3
 
     wait_until(all_in_sync, SETTLE_SECONDS, "each shard has its replica in sync")

@@ -341,8 +341,7 @@ class ContinuousBackupTest(BackupTest):
             self.write("backups", "a file in place of the folder")
             for number in range(values):
                 node.call("SET", f"key{number}", os.urandom(100_000))
-            wait_until(lambda: self.json("check", node=node, code=None)["findings"], 20,
-                       "check reports the target")
+            wait_until(lambda: self.all_findings(node), 20, "check reports the target")
             self.assertIn("restorable up to", self.tool("check", node=node))
             error = self.json("backup", "stop", node=node, code=1)["error"]
             self.assertIn("the repository lacks the last", error)
@@ -361,7 +360,7 @@ class ContinuousBackupTest(BackupTest):
         self.backup("start", "--base-every", "1s", "--keep", "3s")
         begin, writer = time.time(), ListWriter([node])
         with writer.running():
-            wait_until(lambda: self.rows("continuous")[0][0] > begin + 1, 30, "the start is pruned",
+            wait_until(lambda: self.first_span()[0] > begin + 1, 30, "the start is pruned",
                        pause=0.2)
             self.json("backup", "stop")
         (first, last), = self.rows("continuous")
@@ -396,10 +395,10 @@ class ContinuousBackupTest(BackupTest):
         owner.call("CONFIG", "SET", "backup-key-file", "/missing")
         owner.call("SET", "b", "only in the spool")
         moment = time.time()
-        wait_until(lambda: owner.info("persistence")["backup_error"], 20, "its uploads fail")
+        wait_until(lambda: owner.info("persistence").get("backup_error"), 20, "its uploads fail")
         owner.kill()
         owner.start()
-        wait_until(lambda: self.rows("continuous")[0][1] > moment + 1, 20, "it is uploaded")
+        wait_until(lambda: self.first_span()[1] > moment + 1, 20, "it is uploaded")
         self.await_findings({"data-missing"})
         self.tool("accept-empty", "--yes", node=owner)
         self.checkpoint()

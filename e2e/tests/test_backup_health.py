@@ -13,7 +13,11 @@ from harness.shifted_clock import ShiftedClock
 from harness.slot_moves import begin_move
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
-from harness.waits import SLOWNESS, wait_until
+from harness.waits import SLOWNESS, retry_unless, wait_until
+
+
+def warning_of(node):
+    return node.info("persistence").get("backup_warning", "")
 
 
 @slotmesh_only("backups")
@@ -40,7 +44,7 @@ class BackupHealthTest(BackupTest):
         os.remove(self.segments()[2])
         self.backup("start")
         self.assertEqual(self.restore(alone)["restored"], 1)
-        self.assertIn("a part of its log", node.info("persistence")["backup_warning"])
+        self.assertIn("a part of its log", warning_of(node))
         self.assertIn("backup-behind", self.tool("check"))
         bases = len(self.objects("shards/standalone/bases"))
         self.assertEqual(self.json("backup", "base")["bases"], 1)
@@ -53,8 +57,7 @@ class BackupHealthTest(BackupTest):
         self.backup("start")
         self.json("backup", "base")
         os.remove(self.segments()[2])
-        wait_until(lambda: "moments before" in node.info("persistence")["backup_warning"], 20,
-                   "the node warns")
+        wait_until(lambda: "moments before" in warning_of(node), 20, "the node warns")
         self.assertEqual(self.verify("--deep", code=1)["compared"], 2)
 
     def test_a_retention_that_falls_unasked_deletes_nothing_until_it_is_confirmed(self):
@@ -64,8 +67,7 @@ class BackupHealthTest(BackupTest):
         first = self.segments()[0]
         node.options.update({"backup-keep": 1, "backup-base-every": 1})
         node.start()
-        wait_until(lambda: "falls from 90 days" in node.info("persistence")["backup_warning"], 20,
-                   "the node warns")
+        wait_until(lambda: "falls from 90 days" in warning_of(node), 20, "the node warns")
         self.assertEqual(self.segments()[0], first)
         self.backup("start", "--keep", "1s")
         wait_until(lambda: not os.path.exists(first), 20, "the node prunes")
@@ -98,13 +100,18 @@ class BackupHealthTest(BackupTest):
 
         def is_named():
             return any(one["state"] == "backup-behind" and second.address in one["text"]
-                       for one in self.json("check", node=first, code=None)["findings"])
+                       for one in self.all_findings(first))
 
         wait_until(is_named, 10, "check names the primary", pause=0.1)
         self.assertIsNone(self.json("status", node=first)["backup_age_seconds"])
         clock.shift(-300)
-        wait_until(lambda: "no moment after" in self.verify(code=1)["faults"][0], 10,
-                   "verify finds the later segments unusable", pause=0.1)
+
+        def finds_gap():
+            verdict = self.verify(code=1)
+            retry_unless(verdict.get("faults"), verdict)
+            return "no moment after" in verdict["faults"][0]
+
+        wait_until(finds_gap, 10, "verify finds the later segments unusable", pause=0.1)
 
     def test_a_primary_with_a_repository_of_its_own_is_never_healthy(self):
         nodes = self.form(2, options=QUICK)
@@ -203,7 +210,7 @@ class RivalsAndClocksTest(BackupTest):
         new.call("REPLICAOF", "NO", "ONE")
         self.checkpoint()
         old.start()
-        wait_until(lambda: "has stopped" in old.info("persistence")["backup_error"], 20,
+        wait_until(lambda: "has stopped" in old.info("persistence").get("backup_error", ""), 20,
                    "the old primary yields")
         self.assertIn("backup-behind", self.tool("check"))
         old.call("REPLICAOF", new.host, new.port)
@@ -244,8 +251,7 @@ class RivalsAndClocksTest(BackupTest):
         wait_until(lambda: added.call("SET", "a", "copy"), 20, "the slot has moved")
         self.write_to_each_shard("live")
         shard = added.call("CLUSTER", "MYSHARDID").decode()
-        wait_until(lambda: shard in live.info("persistence")["backup_warning"], 30,
-                   "the original names the shard")
+        wait_until(lambda: shard in warning_of(live), 30, "the original names the shard")
         self.assertIn("backup-behind", self.tool("check"))
         moment = self.checkpoint()
         added.stop()

@@ -8,7 +8,7 @@ from harness import metrics
 from harness.cluster import Cluster
 from harness.node import Node, PasswordNode
 from harness.on_call import shown_member
-from harness.process import attempt
+from harness.process import attempt, check_exit, result_in
 from harness.single_port import SinglePortNode
 from harness.suite import E2eTest, slotmesh_only
 from harness.tls import Certificates, TlsNode
@@ -30,7 +30,7 @@ class ToolTest(E2eTest):
 
     def output(self, *words: object, **variables: str) -> str:
         code, output = self.tool(*words, **variables)
-        self.assertEqual(code, 0, output)
+        check_exit(words, code, output)
         return output
 
     def follow_log(self, node: Node) -> ToolProcess:
@@ -74,7 +74,7 @@ class ProfileTest(ToolTest):
         self.output("call", node.address, "CONFIG", "SET", "maxmemory", 1, **profile)
 
         def advice() -> list[str]:
-            findings = json.loads(self.tool("check", "-o", "json", **profile)[1])["findings"]
+            findings = result_in(self.tool("check", "-o", "json", **profile)[1])["findings"]
             return [one["command"] for one in findings if one["state"] == "memory-full"]
 
         (command,) = wait_until(advice, 20, "check reports memory-full")

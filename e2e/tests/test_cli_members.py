@@ -10,11 +10,11 @@ from harness.cluster import Cluster
 from harness.modules import module
 from harness.node import Node, PasswordNode
 from harness.ports import lease_port
-from harness.process import complete
+from harness.process import check_exit, complete, result_in
 from harness.resp import Connection
 from harness.suite import E2eTest, slotmesh_only
 from harness.tls import Certificates, TlsNode
-from harness.waits import PATIENCE, wait_until
+from harness.waits import PATIENCE, retry_unless, wait_until
 
 
 class CliTest(E2eTest):
@@ -38,7 +38,7 @@ class CliTest(E2eTest):
             words, stdin=subprocess.DEVNULL, capture_output=True, timeout=120 * PATIENCE,
             env={**os.environ, **self.variables},
         )
-        self.assertEqual(done.returncode, code, f"{words}\n{done.stdout}{done.stderr}")
+        check_exit(words, done.returncode, done.stdout + done.stderr, code)
         return done
 
     def cli(self, *words, code=0):
@@ -55,8 +55,9 @@ class CliTest(E2eTest):
         return inner if inner and path != ("modules",) else inner | {" ".join(path)}
 
     def row(self, node, *words):
-        rows = self.json("nodes", *words)["nodes"]
-        return next(row for row in rows if row["address"] == node.address)
+        rows = {row["address"]: row for row in self.json("nodes", *words)["nodes"]}
+        retry_unless(node.address in rows, rows)
+        return rows[node.address]
 
     def await_listed_as_replica(self, replica, primary, *words):
         def follows():
@@ -195,7 +196,7 @@ class OwnClusterTest(CliTest):
             shown = errors("status")
             if not shown:
                 return False
-            checked = self.json("check", code=1)["findings"]
+            checked = result_in(self.cli("-o", "json", "check", code=1).stdout)["findings"]
             expected = [each["state"] for each in checked if each["severity"] == "error"]
             return shown == expected == errors("watch", "--count", 1)
 

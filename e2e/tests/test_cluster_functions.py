@@ -26,7 +26,8 @@ def answers(node, function):
     with node.connect() as connection:
         reply = connection.try_call("FCALL", function, 0)
     if isinstance(reply, RespError):
-        assert "Function not found" in str(reply), reply
+        if "Function not found" not in str(reply):
+            raise reply
         return None
     return reply.decode()
 

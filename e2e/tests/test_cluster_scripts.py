@@ -15,7 +15,8 @@ def run(node, sha):
     with node.connect() as connection:
         reply = connection.try_call("EVALSHA", sha, 0)
     if isinstance(reply, RespError):
-        assert str(reply).startswith("NOSCRIPT"), reply
+        if reply.code != "NOSCRIPT":
+            raise reply
         return None
     return reply
 

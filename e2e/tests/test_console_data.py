@@ -44,7 +44,7 @@ class HistoryTest(SkewedTest):
         third.start()
 
         def restored() -> bool:
-            own = steps_by_node(api(second, "history"))[dead]
+            own = steps_by_node(api(second, "history")).get(dead, [])
             return own[:len(steps[dead])] == steps[dead]
 
         wait_until(restored, SECONDS, "the restarted node has its past again", pause=0.5)
@@ -52,14 +52,15 @@ class HistoryTest(SkewedTest):
     def test_evictions_and_the_lag_of_a_stalled_replica_are_recorded(self) -> None:
         primary, replica = self.form(2, 1, {"cluster-node-timeout": 120_000})
         self.fill(primary, 1, 10)
-        wait_until(lambda: primary.call("ROLE")[2][0][2] != b"0", SECONDS, "it acknowledges")
+        wait_until(lambda: any(offset != b"0" for *_, offset in primary.call("ROLE")[2]), SECONDS,
+                   "it acknowledges")
         replica.process.pause()
         self.addCleanup(replica.process.resume)
         self.fill(primary, 100, 1000)
         primary.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random", "maxmemory", 1)
 
         def recorded() -> bool:
-            steps = steps_by_node(api(primary, "history"))[primary.node_id()]
+            steps = steps_by_node(api(primary, "history")).get(primary.node_id(), [])
             least = {"evictions_per_second": 0, "lag_bytes": 100_000, "lag_seconds": 0}
             return all(any((step[name] or 0) > least[name] for step in steps) for name in least)
 

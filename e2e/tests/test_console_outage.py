@@ -64,7 +64,7 @@ class ConsoleOutageTest(BrowserTest):
         self.browser.await_text("16,384", within=part("Slots served"))
         [usual] = set(self.each(".tiles .value", COLOUR))
         with repeated(self.cluster, [("GET", names[0])]):
-            wait_until(lambda: shown_member(first, dead)["commands_per_second"], 20, "a rate")
+            wait_until(lambda: shown_member(first, dead).get("commands_per_second"), 20, "a rate")
         lost = len(self.cluster.slots_of(dead))
         dead.kill()
         self.browser.await_text("\n0\n", f"{lost:,} lack a primary", within=part("Slots served"))

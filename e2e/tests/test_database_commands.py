@@ -85,7 +85,12 @@ class DatabaseCommandsTest(DatabaseCliTest):
                          (MEBIBYTE, "allkeys-lru"))
         self.fill(1, 3)
         node.call_single("SET", "last", "key", database=1)
-        wait_until(lambda: self.rows()[1, ""]["bytes"] < 2 * MEBIBYTE, 10, "keys are evicted")
+
+        def has_shrunk():
+            size = self.rows()[1, ""]["bytes"]
+            return size is not None and size < 2 * MEBIBYTE
+
+        wait_until(has_shrunk, 10, "keys are evicted")
         self.cli("database", "set", 1, "--maxmemory", 0)
         node.call_single("FLUSHDB", database=1)
         self.fill(1, 3)

@@ -19,7 +19,7 @@ from harness.installed import read_file, write_file
 from harness.process import run
 from harness.resp import Connection, RespError
 from harness.suite import E2eTest, slotmesh_only
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 from harness.watched import NodeProcess
 from promises import stored
 from tests.test_packages import DEBIAN_UNIT, OWN_UNIT, unit_settings
@@ -193,7 +193,8 @@ class _Package(CleanSystem):
         self.assertCountEqual([node.node_id() for node in cluster.nodes], expected.pop("members"))
 
         def nothing_is_lost():
-            self.assertEqual(stored.lost(expected, stored.contents(cluster.nodes)), [])
+            lost = stored.lost(expected, stored.contents(cluster.nodes))
+            retry_unless(not lost, lost)
             return True
 
         wait_until(nothing_is_lost, 30, "the nodes have the release's keys and libraries")

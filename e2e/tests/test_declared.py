@@ -2,7 +2,6 @@
 
 import collections
 import concurrent.futures
-import json
 import os
 import shutil
 import subprocess
@@ -10,7 +9,7 @@ import subprocess
 from harness.api_server import ApiServer
 from harness.node import Node
 from harness.on_call import page
-from harness.process import complete
+from harness.process import complete, result_in
 from harness.resp import RespError
 from harness.single_port import SinglePortNode
 from harness.suite import E2eTest, slotmesh_only
@@ -77,7 +76,7 @@ class DeclaredTest(CliTest):
         return pods
 
     def ask(self, command, pod):
-        return json.loads(self.cli(command, "--node", pod.address, "-o", "json").stdout)
+        return result_in(self.cli(command, "--node", pod.address, "-o", "json").stdout)
 
     def await_finding(self, pod, state, text=""):
         def found():
@@ -124,9 +123,9 @@ class DeclaredTest(CliTest):
                         connection.call("WAIT", 1, 0)
                 if not isinstance(reply, RespError):
                     return [reply]
-                if reply.code != "MOVED":
+                pod = next((other for other in pods if str(reply).endswith(other.address)), None)
+                if reply.code != "MOVED" or pod is None:
                     break
-                pod = next(other for other in pods if str(reply).endswith(other.address))
             raise reply
 
         return wait_until(answered, 30, f"the cluster answers {command}")[0]

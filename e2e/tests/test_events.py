@@ -7,12 +7,12 @@ from typing import Any
 
 from harness import network
 from harness.node import Node
-from harness.on_call import page
+from harness.on_call import page_json
 from harness.process import Process
 from harness.resp import RespError
 from harness.skewed import SkewedTest
 from harness.suite import slotmesh_only
-from harness.waits import node_timeout, wait_until
+from harness.waits import node_timeout, retry_unless, wait_until
 
 
 class EventsCase(SkewedTest):
@@ -27,7 +27,7 @@ class EventsCase(SkewedTest):
         def found():
             events = self.events()
             matching = [one for one in events if one["kind"] == kind and text in one["text"]]
-            assert len(matching) == 1 and cause in matching[0]["cause"], events
+            retry_unless(len(matching) == 1 and cause in matching[0]["cause"], events)
             return matching[0]
 
         return wait_until(found, 20, f"one event has {text}", pause=0.1)
@@ -37,7 +37,7 @@ class EventsCase(SkewedTest):
                       if one["outage"] and one["unix_ms"] >= since * 1000)
 
     def shown_by(self, node: Node, route: str) -> Any:
-        return json.loads(page(node, f"/api/{route}")[1])
+        return page_json(node, f"/api/{route}")
 
 
 @slotmesh_only("its tool")
@@ -101,7 +101,8 @@ class OutageEventsTest(EventsCase):
 
         def recorded() -> bool:
             for node in self.nodes:
-                self.assertEqual(self.outages(node, begin), sorted(expected))
+                outages = self.outages(node, begin)
+                retry_unless(outages == sorted(expected), (node, outages))
             return True
 
         wait_until(recorded, 30, "each member has each event once", pause=0.2)
@@ -186,7 +187,7 @@ class PartitionEventsTest(EventsCase):
 
         def withdrawn() -> bool:
             texts = [one["text"] for one in self.events() if one["outage"]]
-            assert [cut.address in text for text in texts] == [True] * 4, texts
+            retry_unless([cut.address in text for text in texts] == [True] * 4, texts)
             return True
 
         wait_until(withdrawn, 30, "only its own outage remains", pause=0.2)

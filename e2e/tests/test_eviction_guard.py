@@ -96,7 +96,7 @@ class EvictionGuardTest(SharedConfigTest):
         source.start()
         with source.connect() as connection:
             connection.pipeline([*(("SET", i, VALUE) for i in range(4500)), ("SAVE",)])
-        wait_until(lambda: replica.call("ROLE")[3] == b"connected", SECONDS, "it replicates")
+        wait_until(lambda: replica.call("ROLE")[3:4] == [b"connected"], SECONDS, "it replicates")
         self.refused_keys("restore", f"{source.folder}/dump.rdb", on=primary)
         self.tool("config", "set", "repl-backlog-size", "64kb")
         self.tool("restore", f"{source.folder}/dump.rdb")

@@ -54,7 +54,9 @@ class FaultTest(SyncedShardTest):
         """(the primary, begin, end): all that was acknowledged meanwhile is on all three nodes."""
 
         def quiet():
-            primary = next(node for node in nodes if self.in_sync(node) == len(nodes))
+            primary = next((node for node in nodes if self.in_sync(node) == len(nodes)), None)
+            if primary is None:
+                return None
             term, begin = self.term(primary), time.monotonic()
             time.sleep(QUIET_SECONDS)
             end = time.monotonic()

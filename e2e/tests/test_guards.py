@@ -7,7 +7,7 @@ import unittest
 from harness.cluster import Cluster
 from harness.node import Node, PasswordNode
 from harness.on_call import page
-from harness.process import run
+from harness.process import CommandFailed, run
 from harness.suite import E2eTest, slotmesh_only
 from harness.tls import Certificates, TlsNode
 from harness.waits import wait_until
@@ -53,8 +53,9 @@ class GuardedTest(E2eTest):
         """Whether the node's bus turns a caller away who has no password."""
         try:
             self.cli(*(words or ("status",)), *self.bus_of(node))
-        except AssertionError as error:
-            self.assertIn("gave 4:", str(error))
+        except CommandFailed as error:
+            if "gave 4:" not in str(error):
+                raise
             return True
         return False
 

@@ -5,7 +5,7 @@ from harness.disks import FaultyDisk
 from harness.node import Node
 from harness.suite import E2eTest, slotmesh_only
 from harness.threads import threads_of
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 
 # The engine, control, its disk, signals, HTTP, the bus's listener, and gRPC's deferred tasks. The
 # threads of libraries have other names, and gRPC varies their number.
@@ -21,14 +21,21 @@ class IdleTest(E2eTest):
         self.addCleanup(cluster.close)
         cluster.start()
         cluster.form()
-        for node in cluster.nodes:
-            def has_only_its_own(pid=node.process.pid):
-                names = {thread.id: thread.name for thread in threads_of(pid)}
-                self.assertEqual(POOLS.intersection(names.values()), set())
-                self.assertEqual(list(names.values()).count(names[pid]), OWN_THREADS, names)
-                return True
 
-            wait_until(has_only_its_own, 10, f"the other threads of {node} have ended")
+        def names_of(pid):
+            return {thread.id: thread.name for thread in threads_of(pid)}
+
+        def has_only_its_own(pid):
+            names = names_of(pid)
+            retry_unless(list(names.values()).count(names[pid]) == OWN_THREADS, names)
+            return True
+
+        for node in cluster.nodes:
+            pid = node.process.pid
+            self.assertEqual(POOLS.intersection(names_of(pid).values()), set())
+            wait_until(lambda pid=pid: has_only_its_own(pid), 10,
+                       f"the other threads of {node} have ended")
+            self.assertEqual(POOLS.intersection(names_of(pid).values()), set())
 
     def test_the_admin_service_answers_while_the_ledgers_disk_hangs(self):
         node = Node(self.settings, self.path("disk"))

@@ -135,7 +135,7 @@ class ImportWithoutReplicaTest(FileCase):
         self.cluster.create_database(0, self.node)
         self.node.call("CONFIG", "SET", "write-safety", "synced")
         self.cluster.await_replica(self.node).kill()
-        wait_until(lambda: self.node.info("replication")["in_sync_copies"] == "1", 60,
+        wait_until(lambda: self.node.info("replication").get("in_sync_copies") == "1", 60,
                    "the replica has left the in-sync set")
         # The node holds a synced write for two node timeouts, which is longer than this.
         timeout = int(self.node.options["cluster-node-timeout"]) / 1000 * 1.5

@@ -23,7 +23,7 @@ from harness.slot_moves import begin_move
 from harness.slots import hash_slot
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 from harness.valkey import as_valkey, needs_valkey
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 from tests.test_export import YEAR_2100_MS
 
 TAGS = "abcd"
@@ -99,8 +99,9 @@ class Side:
 
     def owner(self, key: str) -> Node:
         slot = hash_slot(key)
-        return self.cluster.node_of(next(port for first, last, port in self.ranges
-                                         if first <= slot <= last))
+        ports = [port for first, last, port in self.ranges if first <= slot <= last]
+        retry_unless(ports, f"slot {slot} has no owner")
+        return self.cluster.node_of(ports[0])
 
     def call(self, key: str, words: Sequence[object]) -> None:
         def served() -> bool:

@@ -68,7 +68,7 @@ class SwitchTest(ProofCase):
         tool = self.follow("--verify", "--timeout", 100)
 
         def await_last(text: str) -> None:
-            wait_until(lambda: text in tool.log().splitlines()[-1], COPY_SECONDS, text)
+            wait_until(lambda: text in tool.log().rstrip().rpartition("\n")[2], COPY_SECONDS, text)
 
         for node in (self.old, self.new):
             node.process.pause()

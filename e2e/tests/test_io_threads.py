@@ -9,7 +9,7 @@ from harness.connections import CLIENTS, MIB, ConnectionTest, send_all
 from harness.resp import encode
 from harness.suite import slotmesh_only
 from harness.threads import io_threads, threads_of
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 
 # With one I/O thread, these clients overfill a queue of 1024 messages.
 CROWD = 1500
@@ -122,8 +122,9 @@ class Threads:
             threads, runs = self.threads(), engine_runs()
             time.sleep(QUIET_SECONDS)
             # A thread that polls gets CPU time, and one with a timer is scheduled.
-            self.assertEqual(self.threads(), threads)
-            self.assertLessEqual(engine_runs() - runs, IDLE_ENGINE_RUNS_MAX)
+            later, new_runs = self.threads(), engine_runs() - runs
+            retry_unless(later == threads, (threads, later))
+            retry_unless(new_runs <= IDLE_ENGINE_RUNS_MAX, f"the engine ran {new_runs} times")
             with open(f"/proc/{pid}/task/{pid}/stat", encoding="ascii") as file:
                 return file.read().rpartition(")")[2].split()[0] == "S"
 

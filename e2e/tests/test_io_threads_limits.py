@@ -14,7 +14,7 @@ from harness.connections import (
     send_all,
 )
 from harness.resp import Connection, encode
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 
 UNREAD_BYTES = UNREAD_REPLIES * len(LARGE_VALUE)
 OUTPUT_DISCONNECTIONS = "client_output_buffer_limit_disconnections"
@@ -29,8 +29,8 @@ def send_unfinished_request(connection, size):
 class Limits:
     def await_listed(self, name, field, holds):
         def check():
-            value = int(self.listed(name)[field])
-            self.assertTrue(holds(value), f"{field}={value}")
+            client = self.listed(name)
+            retry_unless(client and holds(int(client[field])), client)
             return True
 
         wait_until(check, 10, f"CLIENT LIST shows the expected {field}")

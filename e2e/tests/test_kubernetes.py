@@ -17,7 +17,7 @@ from harness.process import run
 from harness.resp import Connection, RespError
 from harness.suite import slotmesh_only
 from harness.tls import Certificates
-from harness.waits import wait_until
+from harness.waits import retry_unless, text_if_present, wait_until
 from kube import page
 from kube.api import ApiError
 from kube.deployment import Deployment
@@ -50,8 +50,8 @@ def partner_of(members, name):
 class KubernetesTest(KubernetesSuite):
     def await_alive(self, name):
         def alive():
-            pod = self.kubelet.pods()[name]
-            return pod.probes.passes(LIVENESS) and pod
+            pod = self.kubelet.pods().get(name)
+            return pod and pod.probes and pod.probes.passes(LIVENESS) and pod
 
         return wait_until(alive, 20, f"{name} passes its liveness probe", pause=0.1)
 
@@ -239,7 +239,7 @@ class KubernetesTest(KubernetesSuite):
                 "/apis/apps/v1/namespaces/default/statefulsets/slotmesh",
                 {"spec": {"updateStrategy": {"rollingUpdate": {"partition": SIZE - 1}}}})
             self.cluster.shell("kubectl rollout restart statefulset/slotmesh")
-            reason = wait_until(last.hook_log.read_text, 20, "the stop hook prints a line")
+            reason = wait_until(lambda: text_if_present(last.hook_log), 20, "the hook prints")
             self.assertIn("The stop waits, because", reason)
             # A hook that did not wait would let the node stop within this time.
             with self.assertRaises(subprocess.TimeoutExpired):
@@ -248,7 +248,7 @@ class KubernetesTest(KubernetesSuite):
                           self.cluster.shell(f"kubectl logs {last.name}"))
             mesh.await_writes()
             self.shared.held.clear()
-            wait_until(lambda: mesh.pods()[last.name] is not last, 30, "the pod is replaced")
+            wait_until(lambda: mesh.pods().get(last.name, last) is not last, 30, "a new pod")
             self.cluster.shell("kubectl rollout status statefulset/slotmesh")
             self.assertEqual(ids(mesh.settle(SIZE)), ids(before))
 
@@ -396,7 +396,8 @@ class KubernetesTest(KubernetesSuite):
 
         def waits_for_majority():
             # The hook first logs another reason if carts-0 answers late.
-            self.assertRegex(log.read_text(), "The stop waits, because .*majority")
+            text = text_if_present(log)
+            retry_unless(re.search("The stop waits, because .*majority", text), text)
             return True
 
         wait_until(waits_for_majority, 20, "the hook waits")

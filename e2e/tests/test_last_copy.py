@@ -6,7 +6,7 @@ import threading
 
 from harness.cluster import Cluster
 from harness.outages import PERSISTENT, OutageTest
-from harness.process import attempt
+from harness.process import attempt, check_exit
 from harness.resp import RespError
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
@@ -32,7 +32,7 @@ class CopiesTest(OutageTest):
 
     def succeed(self, *words, node=None):
         code, output = self.tool(*words, node=node)
-        self.assertEqual(code, 0, output)
+        check_exit(words, code, output)
         return output
 
     def assert_refused(self, text, *words, node=None):
@@ -187,9 +187,9 @@ class GuardTest(CopiesTest):
         for step in (threading.Thread.start, threading.Thread.join):
             for removal in removals:
                 step(removal)
-        owner = wait_until(lambda: next(node for node in (self.replica, second)
-                                        if node.port in self.cluster.owners(self.other).values()),
-                           SECONDS, "a replica has stayed, and takes over")
+        owner = wait_until(lambda: [node for node in (self.replica, second)
+                                    if node.port in self.cluster.owners(self.other).values()],
+                           SECONDS, "a replica has stayed, and takes over")[0]
         self.assertEqual(owner.call("DBSIZE"), self.keys)
 
     def test_a_dry_run_of_a_role_change_meets_the_guard(self):
@@ -231,7 +231,7 @@ class GuardTest(CopiesTest):
         primary = next(node for node in (self.primary, self.other, self.third)
                        if f"restarting {self.cluster.replica_of(node).address}" in output)
         # An excuse that nobody withdraws lasts for 30 s.
-        wait_until(lambda: primary.info("replication")["in_sync_copies"] == "2", 20 / PATIENCE,
+        wait_until(lambda: primary.info("replication").get("in_sync_copies") == "2", 20 / PATIENCE,
                    "the replica is back in the set")
 
     def test_the_keys_of_a_former_shard_are_no_copy(self):

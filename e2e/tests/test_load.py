@@ -1,6 +1,7 @@
 """slotmesh top, load, keys, slowlog and clients."""
 
 import math
+import re
 import time
 
 from harness.console_data import api, slots_by_number
@@ -11,7 +12,7 @@ from harness.slot_moves import await_move, begin_move
 from harness.slots import hash_slot
 from harness.suite import sanitized, slotmesh_only
 from harness.tls import Certificates, TlsNode
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 
 UGLY = "\x1b[2J\n" + "long" * 100
 QUESTIONS = ("top --count 1", "load", "keys --big", "keys --hot", "keys --by-prefix", "slowlog",
@@ -71,10 +72,11 @@ class SlotCostTest(SkewedTest):
         work = [("SORT", slow, "LIMIT", 0, 1, "ALPHA")] + [("GET", frequent)] * 20
 
         def leaders(owner):
-            by_cpu, by_requests = (next(iter(self.slots("--sort", order).values()))
+            by_cpu, by_requests = (next(iter(self.slots("--sort", order).values()), {})
                                    for order in ("cpu", "requests"))
-            assert (by_cpu["slot"], by_cpu["node"]) == (hash_slot(slow), owner.address), by_cpu
-            return by_requests["slot"] == hash_slot(frequent)
+            leader = (by_cpu.get("slot"), by_cpu.get("node"))
+            retry_unless(leader == (hash_slot(slow), owner.address), by_cpu)
+            return by_requests.get("slot") == hash_slot(frequent)
 
         with repeated(self.cluster, work):
             wait_until(lambda: leaders(first), 20, "the slow slot leads", pause=0.2)
@@ -118,8 +120,8 @@ class SlotCostTest(SkewedTest):
         self.assertGreater(self.slots()[hash_slot(names[0])]["bytes"], 1000)
         self.assertGreater(self.json("keys", "--big", "--exact")["keys"][0]["bytes"], 1000)
         with repeated(self.cluster, [("values.get", names[1])] * 50):
-            wait_until(lambda: self.json("keys", "--hot")["keys"][0]["name"] == names[1], 20,
-                       "the module's key is hot", pause=0.2)
+            wait_until(lambda: [key["name"] for key in self.json("keys", "--hot")["keys"][:1]]
+                       == [names[1]], 20, "the module's key is hot", pause=0.2)
         output = self.tool("rebalance", "--by", "memory")
         self.assertEqual((first.call("DBSIZE"), second.call("DBSIZE")), (10, 10), output)
 
@@ -185,13 +187,15 @@ class QuestionsTest(SkewedTest):
 
             def both_busy():
                 rows = {one["node"]: one for one in self.json("top", "--count", 1)["shards"]}
-                assert rows[first.address]["hits_per_second"] > 30, rows
-                assert rows[first.address]["misses_per_second"] == 0, rows
-                assert rows[first.address]["bytes_out_per_second"] > 500, rows
-                self.assertRegex(self.narrow("top", "--count", 1), rf"{first.address} .* 100% ")
-                return rows[second.address]["misses_per_second"] > 10
+                retry_unless(rows[first.address]["hits_per_second"] > 30, rows)
+                retry_unless(rows[first.address]["bytes_out_per_second"] > 500, rows)
+                retry_unless(rows[second.address]["misses_per_second"] > 10, rows)
+                text = self.narrow("top", "--count", 1)
+                retry_unless(re.search(rf"{first.address} .* 100% ", text), text)
+                return rows
 
-            wait_until(both_busy, 20, "top shows the traffic", pause=0.2)
+            rows = wait_until(both_busy, 20, "top shows the traffic", pause=0.2)
+            self.assertEqual(rows[first.address]["misses_per_second"], 0)
             for words in ((), ("--exact", "--seconds", 1)):
                 hot = self.json("keys", "--hot", "--count", 2, *words)["keys"]
                 self.assertEqual([(one["name"], one["node"]) for one in hot],

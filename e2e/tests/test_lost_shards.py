@@ -10,7 +10,7 @@ from harness.resp import RespError
 from harness.slot_moves import begin_move
 from harness.slots import SLOT_COUNT, hash_slot, tag_of_each_slot
 from harness.suite import E2eTest, slotmesh_only
-from harness.waits import node_timeout, wait_until
+from harness.waits import node_timeout, retry_unless, wait_until
 
 SECONDS = 20
 KEYS = 25
@@ -50,8 +50,10 @@ class ShardsTest(E2eTest):
         return self.cluster.slotmesh(*words, node=node or self.running()[0])
 
     def row(self, node):
-        rows = json.loads(self.slotmesh("status", "-o", "json"))["nodes"]
-        return next(row for row in rows if row["address"] == node.address)
+        status = json.loads(self.slotmesh("status", "-o", "json"))
+        rows = {row["address"]: row for row in status["nodes"]}
+        retry_unless(node.address in rows, rows)
+        return rows[node.address]
 
     def lose(self, *nodes):
         """Kills the nodes, and waits until all others have marked them as failed."""
@@ -297,7 +299,7 @@ class EmptyRestartTest(ShardsTest):
     def test_a_synced_primary_resumes_from_its_files_once_its_dead_replica_is_removed(self):
         options = {"appendonly": "yes", "write-safety": "synced", "min-in-sync": "1"}
         primary, replica = self.shard(options)
-        wait_until(lambda: primary.info("replication")["in_sync_copies"] == "2", SECONDS,
+        wait_until(lambda: primary.info("replication").get("in_sync_copies") == "2", SECONDS,
                    "the replica is in sync")
         primary.process.pause()
         replica.kill()

@@ -150,7 +150,7 @@ class MoveEventsTest(FreshClusterTest):
         slot = hash_slot("k")
         source = self.cluster.node_of(self.cluster.owners()[slot])
         target = self.cluster.node_of(min(set(self.cluster.owners().values()) - {source.port}))
-        wait_until(lambda: target.info("replication")["in_sync_copies"] == "2", 30, "in sync")
+        wait_until(lambda: target.info("replication").get("in_sync_copies") == "2", 30, "in sync")
         for node in self.cluster.nodes:
             for name in ("valkey9", "labels"):
                 node.call("MODULE", "LOAD", module(name))

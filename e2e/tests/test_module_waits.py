@@ -9,7 +9,7 @@ from harness.modules import module
 from harness.node import Node
 from harness.resp import Connection
 from harness.single_port import SinglePortCluster
-from harness.slot_moves import await_move, begin_move, migrations
+from harness.slot_moves import await_move, begin_move, newest_move
 from harness.slots import hash_slot
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 from harness.synced_shard import form_shard
@@ -79,7 +79,7 @@ class BlockedClientsTest(ShardAndSpareTest):
     def test_the_fence_of_a_move_waits_for_the_writes_that_have_begun(self) -> None:
         self.primary.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 1)
         begin_move(hash_slot("k"), self.primary, self.spare)
-        wait_until(lambda: migrations(self.primary)[0]["state"] == "waiting-to-pause", 10, "copied")
+        wait_until(lambda: newest_move(self.primary)["state"] == "waiting-to-pause", 10, "copied")
         ways = ("set", "bare")
         writers = [self.block(self.primary, f"later.{way}", "{k}" + way, 1) for way in ways]
         self.primary.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 0)
@@ -121,7 +121,8 @@ class BlockedClientsTest(ShardAndSpareTest):
         ):
             writer.call("SET", "first", 1)
             move = pool.submit(self.cluster.move_database, 1, self.spare)
-            wait_until(lambda: self.shown("status")["migrations"][0]["keys"] == 1, 10, "copied")
+            wait_until(lambda: [row["keys"] for row in self.shown("status")["migrations"]] == [1],
+                       10, "copied")
             writer.call("later.keyless", "unnamed", 1)
             self.block(self.primary, "later.set", "k", 1, connection=writer)
             self.primary.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 0)
@@ -185,7 +186,7 @@ class MissingModuleTest(ShardAndSpareTest):
         writer.pipeline([("SET", "{k}before", 1), ("WAIT", 1, 0)])
         writer.pipeline([("MULTI",), ("INCR", "{k}n"), ("later.put", "k", 1), ("EXEC",)])
         writer.call("later.put", "{k}alone", 1)
-        wait_until(lambda: self.primary.info()["in_sync_copies"] == "1", 10, "it is not in sync")
+        self.primary.await_field("replication", "in_sync_copies", "1", 10)
         self.assertEqual(writer.call("WAIT", 1, 1), 0)
         self.assertEqual(self.replica.call("KEYS", "*"), [b"{k}before"])
         finding = self.findings()["modules-differ"]
@@ -211,7 +212,7 @@ class MissingModuleTest(ShardAndSpareTest):
             begin_move(slot, self.spare, self.primary)
         else:
             self.primary.call("RESTORE", "other", 0, self.spare.call("DUMP", "k"))
-        wait_until(lambda: self.primary.info()["in_sync_copies"] == "1", 10, "it is not in sync")
+        self.primary.await_field("replication", "in_sync_copies", "1", 10)
         # The replica answers LOADING during each of its attempts to load a full copy.
         wait_until(lambda: self.replica.call("MODULE", "LOAD", module("recorder")), 10,
                    "the replica has the module")

@@ -9,7 +9,7 @@ from harness.modules import module
 from harness.process import json_in
 from harness.resp import RespError
 from harness.single_port import SinglePortCluster
-from harness.slot_moves import await_move, begin_move, migrations
+from harness.slot_moves import await_move, begin_move, newest_move
 from harness.slots import hash_slot
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 from harness.synced_shard import form_shard
@@ -45,7 +45,7 @@ class TwoPrimariesTest(E2eTest):
         self.addCleanup(self.client.close)
 
     def await_state(self, state: str) -> None:
-        wait_until(lambda: migrations(self.source)[0]["state"] == state, SECONDS, state)
+        wait_until(lambda: newest_move(self.source)["state"] == state, SECONDS, state)
 
     def assert_moved(self) -> None:
         ended = await_move(self.source)
@@ -93,7 +93,8 @@ class WritesDuringTheWalkTest(TwoPrimariesTest):
     @contextlib.contextmanager
     def stalled_walk(self) -> Iterator[None]:
         """Runs the block while the walk of the move that has begun is stuck in the filler."""
-        wait_until(lambda: self.moves_in_status()[0]["state"] == "copying", SECONDS, "it waits")
+        wait_until(lambda: [row["state"] for row in self.moves_in_status()] == ["copying"], SECONDS,
+                   "it waits")
         with self.stopped_target():
             self.source.call("BGSAVE", "CANCEL")
             wait_until(lambda: self.source.info()["rdb_bgsave_in_progress"] == "0"

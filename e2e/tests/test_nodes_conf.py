@@ -11,7 +11,7 @@ from harness.resp import RespError
 from harness.settings import valkey_binary
 from harness.slots import SLOT_COUNT
 from harness.suite import ClusterTest, E2eTest, slotmesh_only
-from harness.waits import wait_until
+from harness.waits import text_if_present, wait_until
 from promises import stored
 
 
@@ -35,8 +35,12 @@ def roles_in(text):
     return {words[0]: [words[1].split(b",")[0], *words[2:4], *words[8:]] for words in lines}
 
 
+def saved(node):
+    return text_if_present(path_of(node)).encode()
+
+
 def await_current(node):
-    wait_until(lambda: roles_in(read(path_of(node))) == roles_in(node.call("CLUSTER", "NODES")),
+    wait_until(lambda: roles_in(saved(node)) == roles_in(node.call("CLUSTER", "NODES")),
                20, "nodes.conf says what CLUSTER NODES says")
 
 
@@ -61,8 +65,15 @@ class MemberFileTest(ClusterTest):
         os.remove(path_of(node))
         self.assertEqual(node.call("CLUSTER", "SAVECONFIG"), "OK")
         self.assertEqual(len(roles_in(read(path_of(node)))), 3)
-        wait_until(lambda: os.mkdir(path_of(node, "nodes.conf.new")) is None, 5,
-                   "no write of the file is under way")
+
+        def block_writes():
+            try:
+                os.mkdir(path_of(node, "nodes.conf.new"))
+            except FileExistsError:
+                return False
+            return True
+
+        wait_until(block_writes, 5, "no write of the file is under way")
         self.addCleanup(os.rmdir, path_of(node, "nodes.conf.new"))
         with self.assertRaisesRegex(RespError, "error saving the cluster node config"):
             node.call("CLUSTER", "SAVECONFIG")
@@ -121,7 +132,7 @@ class StartTest(E2eTest):
         shutil.move(path_of(node, "ledger"), self.path("old-ledger"))
         node.start()
         self.assertNotEqual(node.node_id(), name)
-        wait_until(lambda: node.node_id().encode() in read(path_of(node)), 20, "it writes its id")
+        wait_until(lambda: node.node_id().encode() in saved(node), 20, "it writes its id")
         self.assertEqual(node.call("DBSIZE"), 1)
 
     def test_the_advice_for_the_folders_of_a_redis_cluster_moves_its_keys_in(self):

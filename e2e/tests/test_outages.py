@@ -20,7 +20,7 @@ from harness.process import run
 from harness.resp import Connection, RespError
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
-from harness.waits import node_timeout, wait_until
+from harness.waits import node_timeout, retry_unless, wait_until
 
 _SINGLE_PORT = 6379  # Only on hosts of the test's own network.
 
@@ -221,7 +221,7 @@ class CopiesTest(OutageTest):
             words = ("status", "-o", "json", "--node")
             views = [json.loads(run([self.settings.cli_binary, *words, node.address]))
                      for node in self.nodes]
-            assert not all(member["voter"] for member in views[0]["nodes"])
+            retry_unless(not all(member["voter"] for member in views[0]["nodes"]), views[0])
             return len({(view["leader"], view["term"]) for view in views}) == 1
 
         wait_until(shown_alike, 10, "all members show the same leader and term", pause=0.2)
@@ -274,7 +274,7 @@ class CopiesTest(OutageTest):
         wait_until(lambda: "NOPERM" in replica.process.log(), 5, "the replica has been refused")
         self.assertIn("NOPERM", self.operator.type_command(finding["command"]))
         # During each new handshake, the link shows as syncing.
-        wait_until(lambda: shown_member(first, replica)["link"] == "down", 10, "the link shows")
+        wait_until(lambda: shown_member(first, replica).get("link") == "down", 10, "the link shows")
         second.call("ACL", "SETUSER", "default", "+@all")
         self.assert_healthy()
 
@@ -354,8 +354,11 @@ class ResourcesTest(OutageTest):
                 return connection.call("PING")
 
         def is_refused():
-            self.assertRaisesRegex(ssl.SSLError, "expired", ping)
-            return True
+            try:
+                ping()
+            except ssl.SSLError as error:
+                return "expired" in str(error)
+            return False
 
         self.assertEqual(self.operator.await_state(first, "certificate-expired")["command"], "")
         wait_until(is_refused, 2, "a client refuses the certificate")

@@ -8,7 +8,7 @@ import unittest
 from harness.resp import RespError
 from harness.suite import slotmesh_only
 from harness.synced_shard import SERVES_SECONDS, SyncedShardTest
-from harness.waits import node_timeout, wait_until
+from harness.waits import node_timeout, retry_unless, wait_until
 
 VALUE_BYTES = 10_000
 READS = 4000
@@ -45,8 +45,9 @@ class PauseTest(SyncedShardTest):
 
     def held(self, connection, name):
         """Bytes that the server keeps for the client of this name."""
-        line = next(line for line in connection.call("CLIENT", "LIST").decode().splitlines()
-                    if f" name={name} " in line)
+        lines = connection.call("CLIENT", "LIST").decode().splitlines()
+        line = next((line for line in lines if f" name={name} " in line), "")
+        retry_unless(line, lines)
         found = dict(word.split("=", 1) for word in line.split())
         return int(found["omem"]) + int(found["qbuf"])
 

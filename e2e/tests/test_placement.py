@@ -9,7 +9,7 @@ from harness.recording import value
 from harness.resp import Connection
 from harness.slot_moves import await_move, begin_move
 from harness.suite import cases, expand_cases, slotmesh_only
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 from harness.watched import ToolProcess
 from tests.test_declared import Pod
 
@@ -39,7 +39,7 @@ class RolesTest(PlacementTest):
         self.assertEqual((self.shards(), self.cluster.owners()), before)
 
     def advice(self, state):
-        return wait_until(lambda: self.findings()[state], SECONDS, f"check shows {state}")
+        return wait_until(lambda: self.findings().get(state), SECONDS, f"check shows {state}")
 
     def delay_copies(self, seconds):
         for node in self.running():
@@ -207,8 +207,8 @@ class GrowthTest(RolesTest):
 class InterruptedRolesTest(RolesTest):
     def leader(self):
         members = [node for shard in self.shards() for node in shard]
-        return wait_until(lambda: next(n for n in members if value(n, "slotmesh_ledger_leader")),
-                          SECONDS, "the ledger has a leader")
+        return wait_until(lambda: [n for n in members if value(n, "slotmesh_ledger_leader")],
+                          SECONDS, "the ledger has a leader")[0]
 
     def interrupt(self, victim, words, log):
         """Kills the tool, or the leader that serves it, once a step has taken effect.
@@ -220,7 +220,9 @@ class InterruptedRolesTest(RolesTest):
         tool = self.in_background(leader, *words, log=log)
 
         def has_stepped():
-            member, *primary = re.findall(r"127\S+", steps_in(tool.log())[0].split(" in place")[0])
+            steps = steps_in(tool.log())
+            retry_unless(steps, "the tool has printed no step")
+            member, *primary = re.findall(r"127\S+", steps[0].split(" in place")[0])
             return [shard[0].address for shard in self.shards()
                     for node in shard if node.address == member] == (primary or [member])
 

@@ -12,7 +12,7 @@ from harness.machines import Machines
 from harness.resp import Connection, RespError
 from harness.settings import ROOT
 from harness.suite import E2eTest, slotmesh_only
-from harness.waits import SLOWNESS, wait_until
+from harness.waits import SLOWNESS, retry_unless, wait_until
 
 PAGE = Path(ROOT, "docs/operating/production.md").read_text("utf-8")
 FORM, CONNECT, ADD_HOST, RENEW = re.findall(r"```sh\n(.*?)```", PAGE, re.DOTALL)
@@ -84,9 +84,13 @@ class ProductionPageTest(E2eTest):
         self.assertIn(f"{host}:7000 belongs to no cluster", self.machines.machine(host, "up"))
         self.assertEqual(len(self.machines.tool("status")["nodes"]), 5)
         self.shell(f"slotmesh --profile prod failover {host}:7001 --promote")
-        wait_until(lambda: self.assertRegex(
-            self.machines.attempt(f"ssh {host} sudo slotmesh machine stop --dry-run")[1],
-            f"would promote .* in place of {host}:7001") or True, 10, "a stop hands over first")
+
+        def would_hand_over():
+            _, plan = self.machines.attempt(f"ssh {host} sudo slotmesh machine stop --dry-run")
+            retry_unless(re.search(f"would promote .* in place of {host}:7001", plan), plan)
+            return True
+
+        wait_until(would_hand_over, 10, "a stop hands over first")
 
     def test_a_sentinel_client_learns_the_other_hosts(self):
         asked = self.machines.endpoint(self.hosts[0], 27000)
@@ -142,9 +146,11 @@ class ProductionPageTest(E2eTest):
         self.assertIn("init NAME --renew", str(self.machines.tool("check")))
 
         def has_expired():
-            with self.assertRaisesRegex(ssl.SSLError, "expired"):
+            try:
                 self.machines.endpoint(self.hosts[0]).call("PING")
-            return True
+            except ssl.SSLError as error:
+                return "expired" in str(error)
+            return False
 
         wait_until(has_expired, 30, "the certificate has expired")
         self.assertIn("--renew", self.machines.attempt(RENEW.splitlines()[1])[1])

@@ -145,8 +145,8 @@ class StoredClusterTest(E2eTest):
         first, _, replica = cluster.nodes
         databases = contents_of(release)[whole.DATABASES]
         whole.prepare(cluster.nodes, map(whole.name_of, databases.values()))
-        wait_until(lambda: replica.info("replication")["master_link_status"] == "up"
-                   and first.info("replication")["in_sync_copies"] == "2", 30,
+        wait_until(lambda: replica.info("replication").get("master_link_status") == "up"
+                   and first.info("replication").get("in_sync_copies") == "2", 30,
                    "the replica is in sync")
         cluster.slotmesh("failover", replica.address, node=replica)
         cluster.wait_healthy()

@@ -138,7 +138,7 @@ class RememberedMapTest(E2eTest):
 
     @staticmethod
     def published_to(node):
-        return int(node.cluster_info()["cluster_stats_messages_publish_received"]) > 0
+        return int(node.cluster_info().get("cluster_stats_messages_publish_received", 0)) > 0
 
     def test_a_non_voter_with_a_newer_map_wins_against_the_asked_voter(self):
         self.form(6)

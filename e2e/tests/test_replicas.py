@@ -9,7 +9,7 @@ from harness.process import run
 from harness.resp import RespError
 from harness.slots import hash_slot
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
-from harness.waits import node_timeout, wait_until
+from harness.waits import node_timeout, retry_unless, wait_until
 
 COPY_SECONDS = 30
 
@@ -167,8 +167,9 @@ class ReplicasTest(E2eTest):
         def write(value):
             def reported():
                 with primary.connect(protocol=3) as connection:
-                    (shard,) = connection.call("CLUSTER", "SHARDS")
-                return {node[b"replication-offset"] for node in shard[b"nodes"]}
+                    shards = connection.call("CLUSTER", "SHARDS")
+                retry_unless(len(shards) == 1, shards)
+                return {node[b"replication-offset"] for node in shards[0][b"nodes"]}
             primary.call("SET", "key", value)
             self.await_copy(primary, replica)
             wait_until(lambda: len(reported()) == 1, COPY_SECONDS, "gossip has the offsets")

@@ -4,7 +4,7 @@ import unittest
 
 from harness.resp import RespError
 from harness.suite import FreshClusterTest, slotmesh_only
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 from tests.test_rdb import FilesTest
 
 SECONDS = 30
@@ -99,8 +99,10 @@ class ShardTest(FreshClusterTest):
 
     def health_of_replica(self):
         with self.primary.connect(protocol=3) as connection:
-            (shard,) = connection.call("CLUSTER", "SHARDS")
-        return next(node[b"health"] for node in shard[b"nodes"] if node[b"role"] == b"replica")
+            shards = connection.call("CLUSTER", "SHARDS")
+        healths = [node[b"health"] for node in shards[0][b"nodes"] if node[b"role"] == b"replica"]
+        retry_unless(len(shards) == 1 and healths, shards)
+        return healths[0]
 
     def test_a_failover_redirects_writers_and_keeps_readonly_readers(self):
         popper = block(self, self.primary, ("BLPOP", "{a}list", 0))

@@ -58,7 +58,7 @@ class SlowReplicaTest(FilesTest):
             def sync_has_ended():
                 stalled.send("REPLCONF", "ACK", 0)  # It stays connected, but reads nothing.
                 retried = int(primary.info("stats")["sync_full"]) > 2
-                return retried or replica.info("replication")["master_link_status"] == "up"
+                return retried or replica.info("replication").get("master_link_status") == "up"
 
             wait_until(sync_has_ended, 60, "the full sync has ended")
         self.assertEqual(primary.info("stats")["sync_full"], "2")

@@ -12,7 +12,7 @@ import time
 from harness import network
 from harness.settings import rounds
 from harness.suite import E2eTest, slotmesh_only
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 from soak.changes import Disturbances, Moves
 from soak.client import Client
 from soak.deployment import BANK_DATABASE, CACHE_DATABASE, Deployment
@@ -101,7 +101,7 @@ class SoakTest(E2eTest):
     def await_residue_below(self, limit):
         def has_returned():
             residue = self.cluster.survivors_memory() - self.memory_when_new
-            assert residue < limit, f"{residue} bytes remain, and the limit is {limit}"
+            retry_unless(residue < limit, f"{residue} bytes remain, and the limit is {limit}")
             return f"{residue / 1e6:.1f} MB"
 
         return wait_until(has_returned, 5, "the memory is free")

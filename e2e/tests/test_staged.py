@@ -129,8 +129,8 @@ class StagedTest(E2eTest):
         slot = self.commit(source, target, third)
         target.kill()
         others = [node for node in self.cluster.nodes if node is not target]
-        wait_until(lambda: self.cluster.owners(third)[slot] not in (target.port, source.port), 30,
-                   "its replica took over")
+        wait_until(lambda: self.cluster.owners(third).get(slot)
+                   not in (None, target.port, source.port), 30, "its replica took over")
         self.check(written, others)
 
 

@@ -10,7 +10,7 @@ from harness.resp import Connection, RespError
 from harness.shared_config import SECONDS, SharedConfigTest
 from harness.single_port import SinglePortNode
 from harness.suite import slotmesh_only
-from harness.waits import SLOWNESS, node_timeout, wait_until
+from harness.waits import SLOWNESS, node_timeout, text_if_present, wait_until
 
 SECRET = "the-secret-of-this-cluster"
 RIGHTS = ("on", ">password", "~*", "+@all")
@@ -197,8 +197,8 @@ class OnlySharedPasswordTest(StaleNodeTest):
         wait_until(lambda: self.tool("config", "set", "timeout", 77), SECONDS, "a leader decides")
         self.share_password()
         secrets = [Path(node.folder, "nodes.conf.secret") for node in others]
-        wait_until(lambda: all("required yes" in file.read_text() for file in secrets), SECONDS,
-                   "the others require a secret")
+        wait_until(lambda: all("required yes" in text_if_present(file) for file in secrets),
+                   SECONDS, "the others require a secret")
         away.start()
         wait_until(lambda: "first password" in self.tool("check", code=1), SECONDS,
                    "check names the cause", pause=0.2)

@@ -3,7 +3,7 @@
 from harness.shared_config import SharedConfigTest
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 
 SLOT = hash_slot("b")
 KEYS = [f"{{b}}{number}" for number in range(1100)]  # More than the tool lists at once.
@@ -32,7 +32,7 @@ class StrandedKeysTest(SharedConfigTest):
             while code == STILL_RUNNING:
                 code, message, *later = client.call("SERVERADMIN", "NEXT")
                 replies += later
-        self.assertEqual(code, 0, message)
+        retry_unless(code == 0, message)
         return str(SLOT).encode() in replies[0]
 
     def test_no_key_is_overwritten_or_discarded_unasked(self):

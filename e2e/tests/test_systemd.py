@@ -9,7 +9,7 @@ from pathlib import Path
 from harness import booted, dist, ends, network
 from harness.process import json_in, run
 from harness.suite import E2eTest, slotmesh_only
-from harness.waits import wait_until
+from harness.waits import retry_unless, wait_until
 
 SECONDS = 30
 UNITS = "slotmesh@7000 slotmesh@7001"
@@ -69,9 +69,9 @@ class SystemdTest(E2eTest):
     def await_whole(self):
         def whole():
             findings = json_in(self.prod("-o json check"))["findings"]
-            assert all(one["severity"] == "info" for one in findings), findings
+            retry_unless(all(one["severity"] == "info" for one in findings), findings)
             rows = json_in(self.prod("-o json nodes"))["nodes"]
-            assert [row["health"] for row in rows] == ["online"] * 6, rows
+            retry_unless([row["health"] for row in rows] == ["online"] * 6, rows)
             return [(row["link"], row["keys"]) for row in rows
                     if row["role"] == "replica"] == [("up", 1)] * 3
 

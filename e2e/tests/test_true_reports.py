@@ -119,7 +119,7 @@ class WarningTest(ReportTest):
         repository = Path(self.home, "backups")
         self.assert_says(0, "Stored", "backup", "now", "--to", repository, *asked)
         self.assert_says(0, "", "restore", repository, "--replace", *asked)
-        wait_until(lambda: self.assert_says(0, "slotmesh restore replace", "events", *asked), 5,
+        wait_until(lambda: "slotmesh restore replace" in self.tool("events", *asked)[1], 5,
                    "the event is recorded")
 
     def test_a_drain_beside_a_killed_primary_names_it_in_plain_words(self):

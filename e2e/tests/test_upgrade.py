@@ -168,8 +168,9 @@ class UpgradeTest(E2eTest):
             prefixes = json_in(run([*words, "keys", "--by-prefix"]))["prefixes"]
             self.assertEqual([one["keys"] for one in prefixes], [100])
         for node in (old, new):
-            wait_until(lambda node=node: api(node, "history")["steps"][-1]["keys"] == 100, SECONDS,
-                       f"the charts of {node} cover all members", pause=0.5)
+            wait_until(lambda node=node: any(step["keys"] == 100
+                                             for step in api(node, "history")["steps"][-1:]),
+                       SECONDS, f"the charts of {node} cover all members", pause=0.5)
         steps = steps_by_node(api(new, "history"))
         self.assertEqual(steps[old.node_id()][-1]["evictions_per_second"],
                          None if predates_0_2(old) else 0)

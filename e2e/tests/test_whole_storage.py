@@ -10,7 +10,7 @@ from harness.single_port import SETTLE_SECONDS, SinglePortCluster, SinglePortTes
 from harness.slot_moves import BIG_KEY
 from harness.suite import E2eTest, slotmesh_only
 from harness.valkey import as_valkey, needs_valkey
-from harness.waits import wait_until
+from harness.waits import text_if_present, wait_until
 
 FIRST_INDEX = 16384
 ALL_DATABASES = 17408
@@ -150,12 +150,8 @@ class WholeFilesTest(E2eTest):
         node.call("SET", "ordinary", "v")
         wait_until(lambda: outsider.call("EXISTS", "ordinary"), SETTLE_SECONDS, "it follows")
         node.call_single("SET", "whole", "v")
-
-        def advised():
-            with open(log) as file:
-                return f"'databases {ALL_DATABASES}'" in file.read()
-
-        wait_until(advised, SETTLE_SECONDS, "the log names the directive")
+        wait_until(lambda: f"'databases {ALL_DATABASES}'" in text_if_present(log), SETTLE_SECONDS,
+                   "the log names the directive")
         self.assertEqual(outsider.call("KEYS", "*"), [b"ordinary"])
 
 

@@ -108,7 +108,7 @@ class Site:
             for node in (self.primary, self.other):
                 node.call("FLUSHALL", "SYNC")
             states = {node.cluster_info()["cluster_state"] for node in self.cluster.nodes}
-            link = self.replica.info("replication")["master_link_status"]
+            link = self.replica.info("replication").get("master_link_status")
             return states == {"ok"} and link == "up"
 
         wait_until(is_ready, FORM_SECONDS, f"the cluster of {self.name} is healthy")
