@@ -151,10 +151,7 @@ class BackupTest(SharedConfigTest):
 
     def second_cluster(self, size: int, options: Options | None = None) -> Cluster:
         cluster = SinglePortCluster(self.settings, self.home, size, {**QUICK, **(options or {})})
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form()
-        return cluster
+        return self.form_cluster(cluster)
 
     def backup(self, verb: str, *words: object, node: Node | None = None, code: int = 0) -> Any:
         target = ["--to", self.target] if verb in ("now", "start") else [self.target]

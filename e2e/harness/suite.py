@@ -5,10 +5,13 @@ import functools
 import os
 import tempfile
 import unittest
+from typing import TypeVar
 
 from harness import watched
 from harness.cluster import Cluster
 from harness.settings import from_environment
+
+AnyCluster = TypeVar("AnyCluster", bound=Cluster)
 
 
 def slotmesh_only(reason):
@@ -52,6 +55,13 @@ class E2eTest(unittest.TestCase):
     def path(self, name):
         return os.path.join(self.folder, name)
 
+    def form_cluster(self, cluster: AnyCluster, replicas: int = 0) -> AnyCluster:
+        """Starts the cluster's nodes and forms it. It is closed when the test ends."""
+        self.addCleanup(cluster.close)
+        cluster.start()
+        cluster.form(replicas)
+        return cluster
+
 
 class ClusterTest(E2eTest):
     """A class whose tests share a formed cluster of `primaries` nodes."""
@@ -85,9 +95,7 @@ class FreshClusterTest(E2eTest):
         folder = os.path.join(self.folder, self._testMethodName)
         size = self.primaries * (1 + self.replicas)
         self.cluster = Cluster(self.settings, folder, size, self.options)
-        self.addCleanup(self.cluster.close)
-        self.cluster.start()
-        self.cluster.form(self.replicas)
+        self.form_cluster(self.cluster, self.replicas)
 
 
 def cases(*parameters):

@@ -22,9 +22,7 @@ class JournalSearchTest(BackupTest):
     def setUp(self) -> None:
         super().setUp()
         cluster = SinglePortCluster(self.settings, self.home, 4, {**QUICK, **OPTIONS, **DURABLE})
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form(replicas=1)
+        self.form_cluster(cluster, replicas=1)
         self.nodes += cluster.nodes
         self.site = Site(cluster, self._single_node().nodes[0])
 

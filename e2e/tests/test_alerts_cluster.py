@@ -34,10 +34,7 @@ class ClusterAlertsTest(AlertTest):
 
     @causes("SlotmeshDatabaseNearlyFull")
     def test_a_whole_database_fills_with_keys_that_cannot_be_evicted(self):
-        cluster = SinglePortCluster(self.settings, self.path("databases"))
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form(0)
+        cluster = self.form_cluster(SinglePortCluster(self.settings, self.path("databases")))
         queue, cache, _ = cluster.nodes
         recording = self.record(queue, cache)
         recording.silent("SlotmeshDatabaseNearlyFull")

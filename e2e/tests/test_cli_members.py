@@ -179,10 +179,7 @@ class OwnClusterTest(CliTest):
         self.await_listed_as_replica(fresh, member)
 
     def test_status_shows_the_findings_of_check_while_most_members_hang(self):
-        cluster = Cluster(self.settings, self.folder, 3)
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form()
+        cluster = self.form_cluster(Cluster(self.settings, self.folder, 3))
         self.variables["SLOTMESH_NODE"] = ",".join(node.address for node in cluster.nodes)
         for node in cluster.nodes[:2]:
             node.process.pause()

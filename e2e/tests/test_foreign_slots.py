@@ -60,10 +60,7 @@ class ForeignSlotsTest(FilesTest):
     def test_files_and_streams_of_an_atomic_move_in_valkey_load(self):
         valkey = dataclasses.replace(self.settings, kind="redis", redis_binary=valkey_binary())
         options = {"appendonly": "yes", "appendfsync": "always"}
-        cluster = Cluster(valkey, self.path("valkey"), 3, options)
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form()
+        cluster = self.form_cluster(Cluster(valkey, self.path("valkey"), 3, options))
         source = cluster.node_of(cluster.owners()[SLOT])
         target = next(node for node in cluster.nodes if node is not source)
         source.call("MSET", "{a}1", 1, "{a}2", 2)

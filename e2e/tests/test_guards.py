@@ -146,10 +146,7 @@ class SecretTest(GuardedTest):
         self.cluster.wait_healthy()
 
     def test_a_cluster_without_a_password_is_as_easy_as_ever(self):
-        cluster = Cluster(self.settings, self.path("open"), 3)
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form()
+        cluster = self.form_cluster(Cluster(self.settings, self.path("open"), 3))
         self.cli("status", *self.bus_of(cluster.nodes[1]))
         self.assertEqual(cluster.nodes[0].call("CONFIG", "GET", "cluster-secret")[1], b"")
 

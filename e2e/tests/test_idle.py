@@ -17,10 +17,7 @@ POOLS = {"event_engine", "nexting_thread"}
 @slotmesh_only("its threads")
 class IdleTest(E2eTest):
     def test_threads_end_with_their_work(self):
-        cluster = Cluster(self.settings, self.path("threads"))
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form()
+        cluster = self.form_cluster(Cluster(self.settings, self.path("threads")))
 
         def names_of(pid):
             return {thread.id: thread.name for thread in threads_of(pid)}

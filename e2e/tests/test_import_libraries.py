@@ -42,10 +42,7 @@ class CopyLibrariesTest(SinglePortTest):
 
     def formed(self, settings, options=None):
         cluster = Cluster(settings, self.path(f"{self._testMethodName}-cluster"), 3, options)
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form()
-        return cluster
+        return self.form_cluster(cluster)
 
     def follow(self, *words):
         tool = ToolProcess([self.settings.cli_binary, *words], self.other.folder, f"{words[0]}.log")

@@ -22,9 +22,7 @@ class ShardsTest(E2eTest):
         """Returns the primaries of a new cluster. Each has KEYS keys in its first slot."""
         options = {"cluster-node-timeout": node_timeout(1000), **(options or {})}
         self.cluster = Cluster(self.settings, self.path(self._testMethodName), size, options)
-        self.addCleanup(self.cluster.close)
-        self.cluster.start()
-        self.cluster.form(replicas)
+        self.form_cluster(self.cluster, replicas)
         self.first_slots = {}
         for slot, port in sorted(self.cluster.owners().items()):
             self.first_slots.setdefault(self.cluster.node_of(port), slot)

@@ -27,9 +27,7 @@ class MovedFilesTest(E2eTest):
             "appendonly": "yes",
             "auto-aof-rewrite-percentage": "0",
         })
-        self.addCleanup(self.cluster.close)
-        self.cluster.start()
-        self.cluster.form(self.replicas)
+        self.form_cluster(self.cluster, self.replicas)
         owners = self.cluster.owners()
         self.source, self.target = (self.cluster.node_of(owners[slot]) for slot in (0, 8000))
         by_port = {}

@@ -137,10 +137,7 @@ class StartTest(E2eTest):
 
     def test_the_advice_for_the_folders_of_a_redis_cluster_moves_its_keys_in(self):
         redis = dataclasses.replace(self.settings, kind="redis")
-        cluster = Cluster(redis, self.path("redis"), 3, {"appendonly": "yes"})
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form()
+        cluster = self.form_cluster(Cluster(redis, self.path("redis"), 3, {"appendonly": "yes"}))
         for node in cluster.nodes:
             with node.connect() as connection:
                 for i in range(30):

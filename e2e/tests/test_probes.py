@@ -59,10 +59,7 @@ class ProbeTest(E2eTest):
     def test_a_single_port_stays_ready_while_another_shard_is_lost(self) -> None:
         plain = Node(self.settings, self.folder)
         single, lost = (SinglePortNode(self.settings, self.folder) for _ in range(2))
-        cluster = Cluster.of(self.settings, [plain, single, lost])
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form()
+        cluster = self.form_cluster(Cluster.of(self.settings, [plain, single, lost]))
         cluster.slotmesh("database", "create", 0, "--on", single.address)
         wait_until(lambda: probe(single, "/readyz") == 200, 20, "the node is ready")
         lost.kill()

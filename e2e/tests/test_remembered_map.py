@@ -47,9 +47,7 @@ class RememberedMapTest(E2eTest):
         """A cluster with KEYS. `self.voters` and `self.others` divide its nodes."""
         cluster = Cluster(self.settings, self.path(self._testMethodName), size, OPTIONS)
         self.cluster = cluster
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form(replicas)
+        self.form_cluster(cluster, replicas)
 
         def settled():
             texts = [cluster.slotmesh("nodes", "-o", "json", node=one) for one in cluster.nodes]

@@ -59,12 +59,6 @@ class RestoreTest(SinglePortTest):
             run(["redis-cli", "-p", node.port, "--rdb", folder / f"{node.port}.rdb"])
         return folder
 
-    def formed(self, cluster):
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form()
-        return cluster
-
     def test_all_types_go_from_one_server_through_three_shards_to_two_and_back(self):
         first = self.standalone()
         with first.connect() as connection:
@@ -74,7 +68,8 @@ class RestoreTest(SinglePortTest):
         report = self.restore(f"{first.folder}/dump.rdb")
         self.assertEqual((report["restored"], report["libraries"]), (len(wanted), 1))
         backup = self.back_up(self.cluster)
-        smaller, last = self.formed(Cluster(self.settings, self.home, 2, DEBUG)), self.standalone()
+        smaller = self.form_cluster(Cluster(self.settings, self.home, 2, DEBUG))
+        last = self.standalone()
         for nodes in (smaller.nodes, [last]):
             self.restore(backup, to=nodes[0].address)
             self.assertEqual(self.held(nodes), wanted)
@@ -141,7 +136,7 @@ class RestoreTest(SinglePortTest):
             self.assertEqual(self.held(), {})
 
     def test_the_single_port_gets_the_shared_databases_and_the_ordinary_port_gets_all(self):
-        old = self.formed(SinglePortCluster(self.settings, self.home, 2))
+        old = self.form_cluster(SinglePortCluster(self.settings, self.home, 2))
         old.slotmesh("users", "set", "shop", "on", ">shop", "~*", "+@all")
         old.database("create", 5, "--user", "shop", "--isolated")
         with old.nodes[0].connect_single() as connection:

@@ -69,9 +69,7 @@ class ServiceTest(E2eTest):
             {"appendonly": "yes"},
             make_node=lambda i, *of_node: FilteredNode(*of_node),
         )
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form()
+        self.form_cluster(cluster)
         first, second, _ = cluster.nodes
         cluster.reshard(first, second, 100)
         self.assertTrue(all(node.is_running() for node in cluster.nodes))

@@ -29,9 +29,7 @@ class SharedFolderTest(E2eTest):
         os.makedirs(folder)
         cluster = Cluster(self.settings, folder, 3, {"appendonly": "yes"},
                           make_node=lambda i, *of_node: SharedFolderNode(*of_node))
-        self.addCleanup(cluster.close)
-        cluster.start()
-        cluster.form()
+        self.form_cluster(cluster)
         ids = [node.node_id() for node in cluster.nodes]
         for i in range(300):
             for node in cluster.nodes:
