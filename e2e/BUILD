@@ -110,13 +110,3 @@ python_test(
     srcs = glob(["soak/*.py"]),
     main = "soak_test.py",
 )
-
-# The test of bazel/changes checks subjects.txt against these files.
-filegroup(
-    name = "subjects",
-    srcs = [
-        "runner/costs.txt",
-        "subjects.txt",
-    ] + glob(["tests/*.py"]),
-    visibility = ["//bazel/changes:__pkg__"],
-)

@@ -10,6 +10,21 @@ python_test(
         "e2e_tests.py",
         "//bazel/common",
     ],
-    data = ["//e2e:subjects"],
     main = "changes_test.py",
+)
+
+# Reads the whole checkout, so Bazel must not cache its result.
+python_test(
+    name = "subjects_test",
+    size = "small",
+    srcs = [
+        "e2e_tests.py",
+        "//bazel/common",
+    ],
+    main = "subjects_test.py",
+    tags = [
+        "external",
+        "lint",
+        "local",
+    ],
 )

@@ -12,8 +12,8 @@ from collections.abc import Iterable
 from reachability import reachable
 
 QUERY = ("bazel", "query", "--noshow_progress", "--noimplicit_deps", "--output=xml", "//...")
-# The style test reads the whole checkout, and does not declare its inputs.
-_ALWAYS = {"//bazel/tidy:tidy_test"}
+# These tests read the whole checkout, and do not declare their inputs.
+_ALWAYS = {"//bazel/changes:subjects_test", "//bazel/tidy:tidy_test"}
 _DEFINES_THE_BUILD = ("WORKSPACE", ".bazelrc", ".bzl")
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 import bazel_tests
 import e2e_tests
 
-TIDY = "//bazel/tidy:tidy_test"
+ALWAYS = {"//bazel/changes:subjects_test", "//bazel/tidy:tidy_test"}
 
 
 def rule(kind, label, *inputs, tag="", output=""):
@@ -27,7 +27,7 @@ RULES = (
     rule("sh_test", "//a/b:x_test", "//a:x"),
     rule("sh_test", "//a/b:large_test", "//a:x", tag="manual"),
     rule("sh_test", "//c:other_test"),
-    rule("sh_test", TIDY),
+    *(rule("sh_test", label) for label in ALWAYS),
 )
 
 
@@ -35,8 +35,8 @@ class BazelTests(unittest.TestCase):
     def selected(self, path, deleted=False):
         graph = bazel_tests.Graph(f"<query>{''.join(RULES)}</query>")
         found = graph.tests([path], {path} if deleted else set())
-        self.assertIn(TIDY, found)
-        return sorted(found - {TIDY})
+        self.assertLessEqual(ALWAYS, found)
+        return sorted(found - ALWAYS)
 
     def test_a_file_selects_its_dependents_and_not_those_of_a_precompiled_header(self):
         self.assertEqual(self.selected("a/x.cc"), ["//a/b:x_test"])
@@ -56,7 +56,8 @@ class EndToEndTests(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for path, text in {
-            "subjects.txt": "# Text.\n*.py *.md:\nx/y*: test_a.One\nx/*: test_a\n  test_c\n",
+            "subjects.txt": "# Text.\nignore *_test.cc\n  *.md\n*.py:\nx/*: test_a.One\n"
+                            "x/y*: test_b\n  test_c\nx/z*: test_a\n",
             "harness/low.py": "",
             "harness/high.py": "from harness import low\n",
             "tests/test_a.py": "from harness.high import name\n",
@@ -73,22 +74,18 @@ class EndToEndTests(unittest.TestCase):
         self.assertEqual(self.selected("e2e/harness/low.py"), ["test_a", "test_b"])
         self.assertEqual(self.selected("e2e/tests/test_b.py"), ["test_b"])
 
-    def test_the_first_matching_row_decides(self):
-        self.assertEqual(self.selected("x/y.cc"), ["test_a.One"])
-        self.assertEqual(self.selected("x/y.cc", "x/z.cc"), ["test_a", "test_c"])
-        self.assertEqual(self.selected("x/README.md"), [])
+    def test_every_matching_row_applies(self):
+        self.assertEqual(self.selected("x/w.cc"), ["test_a.One"])
+        self.assertEqual(self.selected("x/y.cc"), ["test_a.One", "test_b", "test_c"])
+
+    def test_a_module_replaces_its_classes(self):
+        self.assertEqual(self.selected("x/z.cc"), ["test_a"])
+
+    def test_an_ignored_path_selects_nothing(self):
+        self.assertEqual(self.selected("x/y_test.cc", "new/README.md"), [])
 
     def test_a_path_without_a_row_selects_all(self):
         self.assertEqual(self.selected("new/z.cc"), ["test_a", "test_b", "test_c"])
-
-
-class Subjects(unittest.TestCase):
-    def test_the_table_names_only_tests_that_exist(self):
-        recorded = Path("e2e/runner/costs.txt").read_text().split()
-        known = e2e_tests.all_modules(Path()) | set(recorded)
-        named = {name for _, names in e2e_tests.read_subjects(Path()) for name in names}
-        self.assertEqual(named - known, set())
-        self.assertTrue(named)
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@ import collections
 import fnmatch
 from collections.abc import Iterable
 from pathlib import Path
+from typing import NamedTuple
 
 from reachability import reachable
 
@@ -12,12 +13,26 @@ SUBJECTS = "e2e/subjects.txt"
 _IMPORTED_FOLDERS = "differential fault_search harness kube peer_data promises tests".split()
 
 
-def read_subjects(root: Path) -> list[tuple[list[str], list[str]]]:
-    """The table's rows: patterns of paths, and the modules or classes that test those paths."""
+class Subjects(NamedTuple):
+    ignored: list[str]  # Patterns of the paths to which no row applies.
+    rows: list[tuple[list[str], list[str]]]  # Patterns, and the tests of the paths that they match.
+
+
+def matches(path: str, patterns: Iterable[str]) -> bool:
+    return any(fnmatch.fnmatchcase(path, pattern) for pattern in patterns)
+
+
+def read_subjects(root: Path) -> Subjects:
     lines = (root / SUBJECTS).read_text(encoding="utf-8").splitlines()
     text = "\n".join(line for line in lines if line and not line.startswith("#"))
-    rows = (row.partition(":") for row in text.replace("\n ", " ").splitlines())
-    return [(patterns.split(), tests.split()) for patterns, _, tests in rows]
+    subjects = Subjects([], [])
+    for row in text.replace("\n ", " ").splitlines():
+        if row.startswith("ignore "):
+            subjects.ignored.extend(row.split()[1:])
+        else:
+            patterns, tests = row.split(":")
+            subjects.rows.append((patterns.split(), tests.split()))
+    return subjects
 
 
 def all_modules(root: Path) -> set[str]:
@@ -61,10 +76,7 @@ def tests(root: Path, changed: list[str]) -> set[str]:
     found = _importers(root, python) & modules if python else set()
     subjects = read_subjects(root)
     for path in changed:
-        rows = (
-            names
-            for patterns, names in subjects
-            if any(fnmatch.fnmatchcase(path, pattern) for pattern in patterns)
-        )
-        found.update(next(rows, modules))
+        if not matches(path, subjects.ignored):
+            rows = [names for patterns, names in subjects.rows if matches(path, patterns)]
+            found.update(*(rows or [modules]))
     return {name for name in found if "." not in name or name.partition(".")[0] not in found}
