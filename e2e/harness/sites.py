@@ -170,7 +170,7 @@ class Sites:
     def votes(self, via: str = "a") -> str:
         """The sites of the voters, as in "aaabb"."""
         rows = self.json("nodes", via=via)["nodes"]
-        return "".join(sorted(row["zone"][0] for row in rows if row["voter"]))
+        return "".join(sorted(row["zone"][:1] for row in rows if row["voter"]))
 
     def await_copies(self) -> None:
         """Waits until all nodes of both sites are in sync, and until both sites know it."""

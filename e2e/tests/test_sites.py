@@ -230,7 +230,8 @@ class LostSiteTest(SitesTest):
         sites.lose("a")
         self.assert_fails(1, "add --force", *TO_B, via="b")
         wait_until(lambda: not any(row["replication_offset"] for row in
-                                   sites.json("nodes", via="b")["nodes"] if row["zone"][0] == "b"),
+                                   sites.json("nodes", via="b")["nodes"]
+                                   if row["zone"].startswith("b")),
                    SECONDS, "the copies are too old for an automatic failover")
         code, output = sites.attempt(*TO_B, *FORCE, "--dry-run", via="b")
         self.assertEqual((code, output.count("has had no link")), (0, 3), output)
