@@ -78,5 +78,5 @@ def tests(root: Path, changed: list[str]) -> set[str]:
     for path in changed:
         if not matches(path, subjects.ignored):
             rows = [names for patterns, names in subjects.rows if matches(path, patterns)]
-            found.update(*(rows or [modules]))
+            found |= set().union(*rows) if rows else modules
     return {name for name in found if "." not in name or name.partition(".")[0] not in found}
