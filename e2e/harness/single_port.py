@@ -3,12 +3,13 @@
 The methods of Node (call, connect, info) still use the ordinary port.
 """
 
+import json
 from typing import Any, ClassVar
 
 from harness.cluster import Cluster
 from harness.node import Node, fields
 from harness.ports import SINGLE_PORT_OFFSET
-from harness.process import json_in, run
+from harness.process import run
 from harness.resp import Connection
 from harness.settings import Settings
 from harness.suite import E2eTest, slotmesh_only
@@ -92,7 +93,7 @@ class SinglePortCluster(Cluster):
 
     def databases(self) -> list[dict[str, Any]]:
         """The rows of `slotmesh database list`."""
-        return list(json_in(self.database("list", "-o", "json"))["databases"])
+        return list(json.loads(self.database("list", "-o", "json"))["databases"])
 
     def owner_of(self, number: int, user: str = "") -> SinglePortNode:
         """The primary of the database's shard. Waits while no running node is listed as that."""

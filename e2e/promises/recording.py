@@ -13,7 +13,7 @@ import typing
 from harness.backups import seconds_of
 from harness.cluster import Cluster
 from harness.node import Node
-from harness.process import json_in, run
+from harness.process import run
 from harness.resp import Connection
 from harness.settings import Settings
 from harness.slots import hash_slot
@@ -213,7 +213,7 @@ def _await_backup(cluster: Cluster, folder: str) -> None:
     goal = time.time() + 1  # A write counts from its shard's next mark.
 
     def restorable() -> bool:
-        rows = json_in(run([cluster.settings.cli_binary, *words]))["backups"]
+        rows = json.loads(run([cluster.settings.cli_binary, *words]))["backups"]
         return any(row["kind"] == "continuous" and seconds_of(row["to"]) > goal for row in rows)
 
     wait_until(restorable, 30, "the continuous backup has all writes", pause=0.2)

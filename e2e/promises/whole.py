@@ -6,12 +6,13 @@ They have two entries in `contents.json`:
     indexes     for each node's port, the databases in its files and the index of each
 """
 
+import json
 import typing
 
 from harness.cluster import Cluster
 from harness.node import Node
 from harness.ports import SINGLE_PORT_OFFSET
-from harness.process import json_in, run
+from harness.process import run
 from harness.resp import Connection
 from harness.waits import SLOWNESS, wait_until
 
@@ -64,7 +65,7 @@ def command(cluster: Cluster, *words: str) -> str:
 
 
 def _rows(cluster: Cluster) -> list[dict[str, typing.Any]]:
-    return json_in(command(cluster, "list", "-o", "json"))["databases"]
+    return json.loads(command(cluster, "list", "-o", "json"))["databases"]
 
 
 def await_count(cluster: Cluster, count: int) -> None:

@@ -1,11 +1,12 @@
 """Under which addresses and names nodes show themselves, and what follows when those change."""
 
+import json
 import socket
 import threading
 import unittest
 
 from harness.node import HostNode, Node
-from harness.process import json_in, run
+from harness.process import run
 from harness.resp import RespError
 from harness.slots import SLOT_COUNT
 from harness.suite import E2eTest, slotmesh_only
@@ -91,7 +92,7 @@ class AnnounceTest(E2eTest):
 
     def voters(self, node):
         words = [self.settings.cli_binary, "nodes", "--node", f"{node.host}:{node.port}"]
-        rows = json_in(run([*words, "-o", "json"]))["nodes"]
+        rows = json.loads(run([*words, "-o", "json"]))["nodes"]
         return sum(row["voter"] for row in rows)
 
     def three(self):

@@ -8,7 +8,7 @@ from harness import metrics
 from harness.cluster import Cluster
 from harness.node import Node, PasswordNode
 from harness.on_call import shown_member
-from harness.process import attempt, check_exit, json_in, result_in
+from harness.process import attempt, check_exit, result_in
 from harness.single_port import SinglePortNode
 from harness.suite import E2eTest, slotmesh_only
 from harness.tls import Certificates, TlsNode
@@ -170,7 +170,7 @@ class BadDayTest(ToolTest):
         node.call("CONFIG", "SET", "availability-zone", b"z\xe9<b>")
 
         def zone() -> str:
-            status = json_in(self.output("status", "-o", "json", "--node", node.address))
+            status = json.loads(self.output("status", "-o", "json", "--node", node.address))
             return status["nodes"][0]["zone"]
 
         self.assertEqual(wait_until(zone, 20, "the zone is announced"), r"z\xe9<b>")

@@ -6,7 +6,6 @@ import shutil
 
 from harness.cluster import Cluster
 from harness.on_call import await_reported_keys
-from harness.process import json_in
 from harness.resp import RespError
 from harness.slot_moves import begin_move
 from harness.slots import SLOT_COUNT, hash_slot, tag_of_each_slot
@@ -49,7 +48,7 @@ class ShardsTest(E2eTest):
         return self.cluster.slotmesh(*words, node=node or self.running()[0])
 
     def row(self, node):
-        status = json_in(self.slotmesh("status", "-o", "json"))
+        status = json.loads(self.slotmesh("status", "-o", "json"))
         rows = {row["address"]: row for row in status["nodes"]}
         retry_unless(node.address in rows, rows)
         return rows[node.address]

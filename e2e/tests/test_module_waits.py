@@ -1,12 +1,12 @@
 """Commands that modules finish later, and members that lack a module, in a cluster."""
 
+import json
 import os
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from harness.modules import module
 from harness.node import Node
-from harness.process import json_in
 from harness.resp import Connection
 from harness.single_port import SinglePortCluster
 from harness.slot_moves import await_move, begin_move, newest_move
@@ -36,7 +36,7 @@ class ShardAndSpareTest(E2eTest):
         return connection
 
     def shown(self, command: str) -> Any:
-        return json_in(self.cluster.slotmesh(command, "-o", "json"))
+        return json.loads(self.cluster.slotmesh(command, "-o", "json"))
 
     def findings(self) -> dict[str, str]:
         return {one["state"]: str(one) for one in self.shown("check")["findings"]}

@@ -1,6 +1,7 @@
 """Each state of docs/operating/outages.md happens, is described, and ends by the advice."""
 
 import glob
+import json
 import os
 import shutil
 import ssl
@@ -15,7 +16,7 @@ from harness.node import Node
 from harness.on_call import await_reported_keys, page, shown_member
 from harness.outages import KEYS, PERSISTENT, YEAR, OutageTest
 from harness.ports import SINGLE_PORT_OFFSET
-from harness.process import json_in, run
+from harness.process import run
 from harness.resp import Connection, RespError
 from harness.slots import hash_slot
 from harness.suite import slotmesh_only
@@ -218,7 +219,7 @@ class CopiesTest(OutageTest):
 
         def shown_alike() -> bool:
             words = ("status", "-o", "json", "--node")
-            views = [json_in(run([self.settings.cli_binary, *words, node.address]))
+            views = [json.loads(run([self.settings.cli_binary, *words, node.address]))
                      for node in self.nodes]
             retry_unless(not all(member["voter"] for member in views[0]["nodes"]), views[0])
             return len({(view["leader"], view["term"]) for view in views}) == 1

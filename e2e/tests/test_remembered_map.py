@@ -1,11 +1,11 @@
 """Nodes that restart without a majority: what they show, and how the cluster is recovered."""
 
+import json
 import os
 import shutil
 import unittest
 
 from harness.cluster import Cluster
-from harness.process import json_in
 from harness.resp import RespError
 from harness.slots import SLOT_COUNT, hash_slot
 from harness.suite import E2eTest, slotmesh_only
@@ -51,7 +51,7 @@ class RememberedMapTest(E2eTest):
 
         def settled():
             texts = [cluster.slotmesh("nodes", "-o", "json", node=one) for one in cluster.nodes]
-            seen = [{row["port"] for row in json_in(text)["nodes"] if row["voter"]}
+            seen = [{row["port"] for row in json.loads(text)["nodes"] if row["voter"]}
                     for text in texts]
             agreed = seen.count(seen[0]) == size and len(seen[0]) == min(size, 5)
             return seen[0] if agreed else None

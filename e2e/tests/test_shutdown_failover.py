@@ -1,11 +1,11 @@
 """A primary that is asked to stop lets a replica take over before it exits."""
 
 import contextlib
+import json
 import unittest
 
 from harness.cluster import Cluster
 from harness.counting_client import KEY
-from harness.process import json_in
 from harness.suite import E2eTest, slotmesh_only
 from harness.synced_shard import form_shard
 from harness.waits import node_timeout, wait_until
@@ -15,7 +15,7 @@ NO_SUCCESSOR = "No replica has taken over"
 
 
 def voters(cluster):
-    rows = json_in(cluster.slotmesh("nodes", "-o", "json"))["nodes"]
+    rows = json.loads(cluster.slotmesh("nodes", "-o", "json"))["nodes"]
     return sum(row["voter"] for row in rows)
 
 
