@@ -7,6 +7,7 @@ with this machine, and owns one cgroup, which close() removes.
 """
 
 import contextlib
+import errno
 import os
 import shlex
 import signal
@@ -137,7 +138,12 @@ class BootedHost:
 
     def _remove_cgroup(self) -> bool:
         for folder, _, _ in os.walk(self._cgroup, topdown=False):
-            os.rmdir(folder)
+            try:
+                os.rmdir(folder)
+            except OSError as error:
+                # A cgroup is busy until its last process has ended.
+                retry_unless(error.errno != errno.EBUSY, error)
+                raise
         return True
 
     def _save_logs(self) -> None:
