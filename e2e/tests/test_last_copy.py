@@ -193,7 +193,8 @@ class GuardTest(CopiesTest):
         self.assertEqual(owner.call("DBSIZE"), self.keys)
 
     def test_a_dry_run_of_a_role_change_meets_the_guard(self):
-        self.begin(**UNNOTICED)
+        # Both runs must end before the killed members are even suspected.
+        self.begin(**{"cluster-node-timeout": node_timeout(15000)})
         moved = self.cluster.replica_of(self.other)
         self.succeed("add-node", moved.address, "--replica-of", self.primary.address)
         plan = self.succeed("rebalance", "--roles", "--dry-run")

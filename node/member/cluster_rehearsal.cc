@@ -73,6 +73,9 @@ class ClusterRehearsal : public admin::ClusterControl {
     info.bus_port = bus_port;
     RETURN_IF_ERROR(Commit(ledger::MemberJoined{info, /*boot=*/1}));
     RETURN_IF_ERROR(Commit(ledger::MemberLabelled{{info.id, /*boot=*/1}, info.labels}));
+    // The tool has compared the node's modules with those of the cluster.
+    if (const auto required = copy_.decided->required_modules; !required.empty())
+      RETURN_IF_ERROR(Commit(ledger::ModulesReported{{info.id, /*boot=*/1}, required}));
     joined_[info.id] = outsider.machine;
     would_(StrCat("add ", NameOfMember(info.id), " to the cluster"));
     if (info.arbiter) return absl::OkStatus();

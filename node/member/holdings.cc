@@ -33,8 +33,9 @@ admin::OwnCopy OwnCopyIn(const admin::ClusterView& view, bool serves_as_primary)
     copy.state = serves_as_primary ? CopyState::kCurrent : CopyState::kOutdated;
     copy.has_all_writes = serves_as_primary;
   } else {
+    // A replica never vouches for all writes. It may not have learned yet that it has left the
+    // in-sync set, so only its offset can show that it has what another replica has.
     copy.state = view.CopyOf(view.myself);
-    copy.has_all_writes = copy.state == CopyState::kCurrent && view.IsSynced(*shard);
   }
   return copy;
 }

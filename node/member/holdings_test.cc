@@ -3,6 +3,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "admin/view/stand_in.h"
+#include "admin/view/testing/test_view.h"
 #include "gtest/gtest.h"
 #include "node/cluster/policy/count_keys.h"
 #include "node/member/testing/member_world.h"
@@ -18,6 +20,17 @@ class HoldingsTest : public testing::Test, protected MemberWorld {
 
   TestMember& member_ = AddPrimary(1, slots::SlotSet::Of(0, 9999));
 };
+
+TEST(OwnCopy, Safety61AReplicaThatBelievesItIsInSyncStandsInOnlyWithItsOffset) {
+  admin::TestView test(/*replicas=*/true);
+  test.view.myself = admin::TestNode(4);
+  test.view.synced_shards = {admin::TestShard(1)};
+  test.map.shards[0].in_sync = {admin::TestNode(1), admin::TestNode(4)};
+  test.node(4).replication_offset = 100;
+  const admin::Holdings answer{.copy = OwnCopyIn(test.Build(), /*serves_as_primary=*/false)};
+  EXPECT_TRUE(admin::CanStandIn(answer, {.shard = admin::TestShard(1), .leaving_offset = 100}));
+  EXPECT_FALSE(admin::CanStandIn(answer, {.shard = admin::TestShard(1), .leaving_offset = 101}));
+}
 
 TEST_F(HoldingsTest, KeysAreCountedBySlotOverAllDatabases) {
   constexpr slots::Slot kWhole = slots::kSlotCount;
