@@ -267,26 +267,31 @@ int Disturb(TestCluster& cluster, int members, std::mt19937_64& random) {
   return members + change;
 }
 
-TEST(LayoutModel, Safety30ReachesTheDeclaredLayoutWithoutLosingACopy) {
-  const sim::Seeds seeds = sim::Seeds::FromEnvironment(60);
-  for (uint64_t seed = seeds.first; seed < seeds.end() && !HasFailure(); ++seed) {
-    SCOPED_TRACE(StrCat("seed ", seed));
-    std::mt19937_64 random(seed);
-    TestCluster cluster({.primaries = 1 + static_cast<int>(random() % 3),
-                         .replicas = static_cast<int>(random() % 3),
-                         .auto_rebalance = true});
-    int members = cluster.declared.members();
-    for (int i = 0; i < members; ++i) JoinAnywhere(cluster, i, random);
-    for (int round = 0; round < 6 && !HasFailure(); ++round) {
-      if (round > 0) members = Disturb(cluster, members, random);
-      for (uint64_t steps = random() % 20; steps > 0; --steps) cluster.Step();
-      cluster.planner = {};  // Another member leads.
-      const LayoutStep last = cluster.Settle();
-      EXPECT_EQ(last.kind, Kind::kNone) << last.text;
-      ExpectLayout(cluster, members);
-    }
+void RunLayoutModel(uint64_t seed) {
+  SCOPED_TRACE(StrCat("seed ", seed));
+  std::mt19937_64 random(seed);
+  TestCluster cluster({.primaries = 1 + static_cast<int>(random() % 3),
+                       .replicas = static_cast<int>(random() % 3),
+                       .auto_rebalance = true});
+  int members = cluster.declared.members();
+  for (int i = 0; i < members; ++i) JoinAnywhere(cluster, i, random);
+  for (int round = 0; round < 6 && !testing::Test::HasFailure(); ++round) {
+    if (round > 0) members = Disturb(cluster, members, random);
+    for (uint64_t steps = random() % 20; steps > 0; --steps) cluster.Step();
+    cluster.planner = {};  // Another member leads.
+    const LayoutStep last = cluster.Settle();
+    EXPECT_EQ(last.kind, Kind::kNone) << last.text;
+    ExpectLayout(cluster, members);
   }
 }
+
+TEST(LayoutModel, Safety30ReachesTheDeclaredLayoutWithoutLosingACopy) {
+  const sim::Seeds seeds = sim::Seeds::FromEnvironment(60);
+  for (uint64_t seed = seeds.first; seed < seeds.end() && !HasFailure(); ++seed)
+    RunLayoutModel(seed);
+}
+
+TEST(LayoutModel, TwoNewShardsDoNotPassAnExtraMemberBackAndForth) { RunLayoutModel(3224); }
 
 std::string WhyNotReady(TestCluster& cluster, const NodeId& id, Readiness* readiness = nullptr) {
   ClusterView view = cluster.View();

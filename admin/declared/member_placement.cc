@@ -194,6 +194,10 @@ std::optional<LayoutStep> SeparateNewShard(const ClusterView& view, const Roster
     const Member& leaver = member_at(exchange->first.member);
     const Group* const target = roster.GroupOf(member_at(exchange->second.member));
     if (target == nullptr) continue;
+    // This step is half of the exchange, and FillShard() completes it only if it leaves a gap. Two
+    // new shards would otherwise pass an extra member back and forth.
+    const bool has_extra = roster.GroupOf(leaver)->replicas.size() > target->replicas.size();
+    if (has_extra && target->shard->slots.empty()) continue;
     return leaver.primary ? HandOver(*roster.GroupOf(leaver)) : Replicate(leaver, *target);
   }
   return std::nullopt;

@@ -34,8 +34,7 @@ struct OwnCopy {
   slots::ShardId shard;
   CopyState state = CopyState::kNone;
   uint64_t offset = 0;
-  // It is the serving primary, or in the in-sync set of a synced shard.
-  bool has_all_writes = false;
+  bool has_all_writes = false;  // It is the serving primary.
 };
 
 // The data of one member.
