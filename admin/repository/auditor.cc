@@ -72,7 +72,8 @@ absl::StatusOr<Audit> AuditFully(Repository& repository, const AuditRequest& req
   // A restore of the last upload's moment would make this very look-up.
   const std::optional<ShardLog::Cut> cut = log.Find(last.last_ms);
   if (!cut.has_value() || cut->run != last.run) {
-    // Later moments of the log are those of another run, or of a clock that was ahead.
+    // The audit fails, so `base` stays absent. The log's moments after the upload's start do not
+    // count, because they are those of another run, or of a clock that was ahead.
     audit.restorable_ms = std::min(log.LastRestorable(), last.first_ms);
     return audit;
   }

@@ -1,8 +1,9 @@
 // Tells a recording primary whether the repository can restore what it has uploaded (SAFETY 49).
 //
 // A *full* audit lists the shard and asks its ShardLog. Later audits only confirm that result with
-// a few requests: the base and the new segments exist, and no greater run has appeared. No audit
-// reads segments or pieces, so it misses flipped bits. Calls block.
+// a few requests: the base's manifest and the new segments exist, and no greater run has appeared.
+// Only a full audit checks that all pieces of a base exist. No audit reads segments or pieces, so
+// it misses flipped bits. Calls block.
 //
 // node/backup/recording_machine.h defines the terms, and shows what a primary does with a result.
 #ifndef SLOTMESH_ADMIN_REPOSITORY_AUDITOR_H_

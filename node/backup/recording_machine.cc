@@ -348,7 +348,8 @@ void RecordingMachine::ApplyAudit(const RecordingTick& tick, const backup::Audit
     bases_.CheckLogSize(tick, mark_, audit);
     return;
   }
-  // No restore reaches the last upload. A new base makes the moments after it restorable again.
+  // No restore reaches the last upload, because objects are missing or the run has two claims. A
+  // new base makes the moments after it restorable again.
   mark_.base_ms = 0;
   bases_.Demand();
   if (was_broken) return;  // It is still the same gap.

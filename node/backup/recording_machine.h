@@ -10,7 +10,11 @@
 //   mark     A command in the replication stream that gives the time of the writes before it.
 //   spool    The part of the stream that a node keeps on its disk until the repository has it.
 //   segment  A part of the stream in the repository. It ends with a mark.
-//   base     A snapshot of the shard, on which a restore replays the later segments.
+//   log      All segments of a shard.
+//   base     A snapshot of the shard, on which a restore replays the later segments. It is stored
+//            in *pieces*, which its manifest counts.
+//   state    A ShardState: the shard's slots, and how its run began. Some marks carry one.
+//   moment   A wall-clock time to which a restore may be asked to go.
 //   run      The segments that one primary has recorded without a break. Runs are ordered by RunId.
 //            If two runs have recorded a moment, a restore takes the greater one. To *outrank* a
 //            run is to begin a greater one.
@@ -23,7 +27,9 @@
 //
 //   1. LogUploader stores segments, which a tick reports to ApplyResults().
 //   2. PlanAudits() outputs a request, when AuditTracker finds one due.
-//   3. Housekeeper runs it with backup::Auditor, which asks the same backup::ShardLog as a restore.
+//   3. Housekeeper runs it with backup::Auditor, which usually only confirms its last result. A
+//      full audit asks the same backup::ShardLog as a restore. LogScanner also runs full audits in
+//      the background, to find older losses.
 //   4. A later tick has the result. AuditTracker::OnAudit() turns it into a verdict.
 //   5. ApplyAudit() advances the last restorable moment, demands a base, or stops the recording.
 //      RecordAsPrimary() begins a greater run if the verdict says so.

@@ -99,7 +99,7 @@ struct BackupStatus {
   int64_t base_ms = 0;  // The Unix time of the shard's newest base. 0: it has none.
   bool base_pending = false;
   std::string error = {};    // It has lasted, and the node cannot repair it.
-  std::string warning = {};  // The node repairs this fault, or has done so lately.
+  std::string warning = {};  // A recent fault that does not stop the recording.
   uint64_t spool_bytes = 0;
   uint64_t gaps = 0;
   bool uploads_due = false;  // The spool has segments that this node must upload.

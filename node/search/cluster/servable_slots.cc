@@ -26,8 +26,9 @@ slots::SlotSet ServableSlots::For(const Assignment& assignment) {
   const bool may_be_target =
       kind == CallKind::kMoveTarget && CurrentVersion().map_sequence <= first.map_sequence;
 
-  // A source serves only slots that are still moving. A target also serves those whose move has
-  // finished, because it then has all their keys.
+  // For a slot that moves as a whole, `readable` decides. A slot that moves key by key is *open*.
+  // Its source serves it only while it is open. Its target serves it then too, although it does not
+  // own it yet, and also after the move, when it has all keys.
   slots::SlotSet servable = kind == CallKind::kMoveSource ? slots::SlotSet() : readable;
   for (const ledger::OpenedSlot& open : picture.decided->opened) {
     if (open.migrating_to.is_zero() || !assignment.slots.Contains(open.slot)) continue;

@@ -2,9 +2,10 @@
 // request on them (step 5 of the route in node/search/commands/search.h).
 //
 // The freeze stops only the index. Keys can still change or move away before a later slice loads
-// their contents. A changed document is therefore matched again. A missing key counts as deleted
-// only if its slot is still served here. Otherwise the pass reports an interruption, and the
-// coordinator retries the slots.
+// their contents. A changed document is matched again when it is loaded. One that is never loaded
+// counts as it was at the freeze. A missing key counts as deleted if its slot is still served here,
+// and this is not the source of a key-by-key move. Otherwise the pass reports an interruption, and
+// the coordinator retries the slots.
 //
 // Engine thread only.
 #ifndef SLOTMESH_NODE_SEARCH_CLUSTER_SHARD_PASS_H_

@@ -23,14 +23,17 @@
 //      documents of those slots. It keeps the best rows, and loads their contents from the keys.
 //
 // On the coordinator again:
-//   7. The Coverage retries the slots that were not served, until each is served exactly once.
+//   7. The Coverage retries the slots that were not served, until each is served exactly once. A
+//      slot that moves key by key takes two calls. The source answers and lists its keys, and then
+//      the target answers without those keys. Both results count, or neither does.
 //   8. The Merger (execution/merger.h) merges the shards' rows and writes the reply.
 //
 // FT.AGGREGATE and FT.INFO take the same route. If the reply depends on text scores, an earlier
 // round sums the shards' word counts, so that all shards score alike. docs/internals/search.md
 // explains why the result is exact.
 //
-// Engine thread only. All steps run in the short *slices* of the Scheduler (local/scheduler.h).
+// Engine thread only. Queries run in the short *slices* of the Scheduler (local/scheduler.h). In a
+// transaction or script, a query gets one long slice, and fails if it needs another node.
 #ifndef SLOTMESH_NODE_SEARCH_COMMANDS_SEARCH_H_
 #define SLOTMESH_NODE_SEARCH_COMMANDS_SEARCH_H_
 

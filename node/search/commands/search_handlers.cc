@@ -31,7 +31,8 @@ void RunRequest(CommandContext& ctx, Args args, RequestKind kind) {
   std::shared_ptr<LiveIndex> index = OpenIndex(ctx, args[1], AclAccess::kRead);
   if (index == nullptr) return;
   const Client& client = ctx.client();
-  // READONLY is the client's consent to the older data of replicas.
+  // READONLY is the client's consent to the older data of replicas. The single port acts as one
+  // server, so READONLY has no effect there.
   const bool prefers_replicas = client.readonly && !client.single_port;
   ctx.family<SearchFamily>().queries.Run(ctx, std::move(index), args,
                                          {.kind = kind,
