@@ -74,5 +74,26 @@ TEST(SketchTypesTest, RecoversTheSingleObservationThatRedisLeavesUnmerged) {
   EXPECT_EQ(digest.centroids()[0].mean, 7);
 }
 
+// Redis writes this after adding 5, a restart, and adding 6 and 8.
+TEST(SketchTypesTest, DropsTheCentroidThatRedisKeepsForALostObservation) {
+  std::string body;
+  RdbWriter writer(&body);
+  writer.Length(TypeId::Of("TDIS-TYPE", 0));
+  ItemWriter items(writer);
+  for (const double number : {100, 5, 8}) items.Double(number);
+  for (const uint64_t number : {610, 3, 0, 1}) items.Unsigned(number);
+  for (const double total_weight : {3, 0}) items.Double(total_weight);
+  for (const double mean : {0, 6, 8}) items.Double(mean);
+  for (const double weight : {0, 1, 1}) items.Double(weight);
+  items.End();
+  const AnySketch loaded = LoadSketch({body});
+  ASSERT_NE(loaded, nullptr);
+  const auto& digest = static_cast<TDigest&>(*loaded);
+  EXPECT_EQ(digest.weight(), 2);
+  ASSERT_EQ(digest.centroids().size(), 2);
+  EXPECT_EQ(digest.centroids()[0].mean, 6);
+  EXPECT_EQ(digest.centroids()[1].mean, 8);
+}
+
 }  // namespace
 }  // namespace slotmesh::node

@@ -52,7 +52,6 @@ class TDigestLoader : public SketchLoader {
     if (capacity_ != TDigest::CapacityFor(compression()) || count_ > capacity_) return false;
     if (!std::isfinite(extremes_.min) || !std::isfinite(extremes_.max)) return false;
     if (count_ == 0 && unmerged_ == 1 && unmerged_weight_ == 1) return FinishSingleObservation();
-    if (count_ == 0) extremes_ = {};
     return unmerged_ == 0 && unmerged_weight_ == 0 && Continue();
   }
   // Redis 8.8 leaves a single observation unmerged, so that only the extremes tell its value.
@@ -62,22 +61,29 @@ class TDigestLoader : public SketchLoader {
            Finish(std::move(digest));
   }
   bool OnMean() {
-    const double least = centroids().empty() ? extremes_.min : centroids().back().mean;
     block_.Resize(block_.size() + sizeof(Centroid));
     centroids().back() = {.mean = number_};
-    return number_ >= least && number_ <= extremes_.max && Continue();
+    return Continue();
   }
   bool OnWeight() {
-    if (!IsCountUpTo(number_, TDigest::kWeightMax - weight_read_)) return false;
-    Centroid& centroid = centroids()[weighed_++];
-    centroid = {centroid.mean, number_, weight_read_};
+    const double mean = centroids()[weighed_++].mean;
+    // When Redis loads a digest with a single observation, it loses that observation. It keeps a
+    // centroid without weight in its place, whose mean may lie outside the extremes.
+    if (number_ == 0) return Continue();
+    const double least = kept_ == 0 ? extremes_.min : centroids()[kept_ - 1].mean;
+    const bool is_in_order = mean >= least && mean <= extremes_.max;
+    if (!is_in_order || !IsCountUpTo(number_, TDigest::kWeightMax - weight_read_)) return false;
+    centroids()[kept_++] = {mean, number_, weight_read_};
     weight_read_ += number_;
     return Continue();
   }
   bool Continue() {
     if (centroids().size() < count_) return Expect({&number_}, &TDigestLoader::OnMean);
     if (weighed_ < count_) return Expect({&number_}, &TDigestLoader::OnWeight);
-    return weight_read_ == weight_ &&
+    block_.Resize(kept_ * sizeof(Centroid));
+    if (kept_ == 0) extremes_ = {};
+    // Redis's total still counts the observation that it has lost.
+    return (weight_ == weight_read_ || weight_ == weight_read_ + 1) &&
            Finish(std::make_unique<TDigest>(compression(), std::move(block_), extremes_, passes_));
   }
 
@@ -89,6 +95,7 @@ class TDigestLoader : public SketchLoader {
   DigestExtremes extremes_;
   Block block_;
   uint64_t weighed_ = 0;  // The centroids whose weight has been read.
+  uint64_t kept_ = 0;     // Those of them that have a weight. They are moved to the front.
   double weight_read_ = 0;
 };
 
