@@ -10,6 +10,7 @@
 
 #include "node/json/limits.h"
 #include "re2/re2.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::node::json {
 namespace {
@@ -49,8 +50,11 @@ class Patterns {
   };
 
   // An invalid pattern matches nothing. Subtracts its cost from *steps, and does not start a match
-  // that would make them negative. A pattern above kPatternMemoryMax exhausts them.
+  // that would make them negative. A pattern above kPatternMemoryMax exhausts them, and so does one
+  // that sets unsupported().
   bool Matches(std::string_view text, std::string_view pattern, Mode mode, int64_t* steps);
+  // An error if a pattern may be valid, but RE2 cannot compile it.
+  const absl::Status& unsupported() const { return unsupported_; }
 
  private:
   struct Compiled {
@@ -67,7 +71,22 @@ class Patterns {
   const Compiled& Compile(std::string_view pattern, Mode mode, int64_t* steps);
 
   std::vector<std::unique_ptr<Compiled>> recent_;
+  absl::Status unsupported_;
 };
+
+// Treating these as invalid would let a negated filter select every element.
+absl::Status CheckSupport(const RE2& program) {
+  if (program.error_code() == RE2::ErrorRepeatSize) {
+    return absl::InvalidArgumentError(
+        "a regular expression has a descending range of repetitions, or more than 1000 of them. "
+        "Nested repetitions multiply");
+  }
+  const std::string& part = program.error_arg();
+  const bool names_class = part.starts_with("\\p") || part.starts_with("\\P");
+  if (program.error_code() == RE2::ErrorBadCharRange && names_class)
+    return absl::InvalidArgumentError("a regular expression has an unsupported Unicode class");
+  return absl::OkStatus();
+}
 
 const Patterns::Compiled& Patterns::Compile(std::string_view pattern, Mode mode, int64_t* steps) {
   constexpr size_t kRecentMax = 32;
@@ -78,7 +97,8 @@ const Patterns::Compiled& Patterns::Compile(std::string_view pattern, Mode mode,
   if (recent_.size() == kRecentMax) recent_.pop_back();
   const Compiled& added = *recent_.emplace_back(std::make_unique<Compiled>(pattern, mode));
   *steps -= kStepsPerInstruction * (added.program.ProgramSize() + std::ssize(pattern) + 1);
-  if (added.program.error_code() == RE2::ErrorPatternTooLarge) *steps = -1;
+  unsupported_.Update(CheckSupport(added.program));
+  if (added.program.error_code() == RE2::ErrorPatternTooLarge || !unsupported_.ok()) *steps = -1;
   return added;
 }
 
@@ -109,6 +129,8 @@ bool PrecedesOrEquals(View a, View b) {
 class Evaluator {
  public:
   Evaluator(View root, int64_t* steps) : root_(root), steps_(*steps) {}
+
+  const Patterns& patterns() const { return patterns_; }
 
   bool Walk(View value, Selectors query, MatchVisitor visit) {
     if (query.empty()) return visit(value, location_);
@@ -276,6 +298,7 @@ absl::Status Select(View root, Selectors query, int64_t* steps, MatchVisitor vis
     return evaluator.Spend(kStepsPerMatch + location.size()) && visit(value, location);
   });
   if (*steps >= 0) return absl::OkStatus();
+  RETURN_IF_ERROR(evaluator.patterns().unsupported());
   return absl::ResourceExhaustedError(
       "the path needs too much work. Use fewer '..' and filters, or a smaller regular expression");
 }

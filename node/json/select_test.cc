@@ -78,6 +78,14 @@ TEST(JsonPath, AnErrorNamesWhatIsMissing) {
                         });
 }
 
+TEST(JsonPath, AValidPatternThatCannotBeCompiledIsAnError) {
+  using testing::HasSubstr;
+  EXPECT_EQ(Selected(R"(["a"])", "$[?!match(@,'a{1,1000}')]"), "");
+  EXPECT_THAT(Selected(R"(["a"])", "$[?!match(@,'.{1,1024}')]"), HasSubstr("more than 1000"));
+  EXPECT_THAT(Selected(R"(["a"])", "$[?@=~'(a{1,63}){1,20}']"), HasSubstr("more than 1000"));
+  EXPECT_THAT(Selected(R"(["a"])", R"($[?search(@,'\\p{Cn}')])"), HasSubstr("Unicode class"));
+}
+
 TEST(JsonPath, ItsSizeAndWorkAreBounded) {
   using testing::HasSubstr;
   EXPECT_THAT(Selected("1", std::string(kPathBytesMax + 1, 'a')), HasSubstr("1 MiB"));
