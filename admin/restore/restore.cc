@@ -309,11 +309,13 @@ absl::Status Restorer::Write(KeyBatches::OnProgress go_on) {
   // Libraries come first, so that a refused one leaves the target without restored keys.
   RETURN_IF_ERROR(LoadLibraries(libraries_, options_.replace, target_));
   RETURN_IF_ERROR(CreateDatabases(databases_, namespaces_, target_));
+  // The target then indexes each key as it arrives, so the evictions and the OOM errors that the
+  // indexes cause happen while the restore still notices them.
+  CreateIndexes();
   // A module gets its records and keys in the order in which it would read them from an RDB file.
   RETURN_IF_ERROR(DeliverModuleRecords(module_records_, Part::kBeforeKeys, target_));
   RETURN_IF_ERROR(WriteKeys(go_on));
   RETURN_IF_ERROR(DeliverModuleRecords(module_records_, Part::kAfterKeys, target_));
-  CreateIndexes();
   // These come last, because they may end the tool's login, or make the target refuse writes.
   RETURN_IF_ERROR(WriteUsersAndSettings());
   return capacity_.CheckOutcome(report_.restored, options_.accept_data_loss ? 0 : evicted_);

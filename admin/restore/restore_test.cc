@@ -270,6 +270,7 @@ TEST_F(RestoreTest, AnExistingDatabaseIsJudgedByItsOwnLimit) {
 constexpr const char* kAllSteps[] = {"library app",
                                      "library of shop/",
                                      "create shop/0 isolated",
+                                     "index shop/0 carts",
                                      "module data 7000",
                                      "module data 7001",
                                      "module data 7002",
@@ -278,11 +279,10 @@ constexpr const char* kAllSteps[] = {"library app",
                                      "module data 7000",
                                      "module data 7001",
                                      "module data 7002",
-                                     "index shop/0 carts",
                                      "require test",
                                      "config"};
 
-TEST_F(RestoreTest, LibrariesAndDatabasesPrecedeTheKeysAndUsersComeLast) {
+TEST_F(RestoreTest, LibrariesDatabasesAndIndexesPrecedeTheKeysAndUsersComeLast) {
   AddEverything();
   Succeed();
   EXPECT_THAT(target_.changes, ::testing::ElementsAreArray(kAllSteps));
@@ -488,7 +488,7 @@ TEST_F(RestoreTest, WithoutConfigLeavesOutUsersSettingsAndRequirements) {
   AddEverything();
   options_.without_config = true;
   Succeed();
-  EXPECT_EQ(target_.changes.back(), "index shop/0 carts");
+  EXPECT_EQ(target_.changes.back(), "module data 7002");
 }
 
 TEST_F(RestoreTest, AStandaloneNodeGetsAllButClusterSettingsEvenIfItRefusesOne) {
