@@ -58,6 +58,14 @@ class GuardsTest(SearchTest):
         node.call("ACL", "SETUSER", "reader", "resetkeys")
         self.assert_refused(reader, "^NOPERM", "FT.SEARCH docs *")
 
+    def test_dropping_an_index_is_dangerous_and_listing_them_is_for_admins(self):
+        node = self.start([self.standalone(STEADY)])
+        application = self.user(node, "application", "~* +@all -@dangerous")
+        self.assert_refused(application, "^NOPERM", "FT.DROP docs", "FT.DROPINDEX docs DD")
+        self.assertEqual(self.count(application), 20)
+        self.assertEqual(application.call("FT._LIST"), ["docs"])
+        self.assert_refused(self.user(node, "plain", "~* +@all -@admin"), "^NOPERM", "FT._LIST")
+
     def test_a_tenant_finds_only_its_own_indexes_and_documents(self):
         owner, relay = self.form(2, options=STEADY)
         self.start(self.nodes)

@@ -13,7 +13,7 @@ namespace {
 
 constexpr CommandSpec SearchRow(Flag flags, CommandSpec row) {
   row.flags = flags;
-  row.acl = Acl::kSearch;
+  row.acl = row.acl | Acl::kSearch;
   row.group = row.module = "search";
   row.since = "2.0.0";  // Of RediSearch.
   if (Has(flags, Flag::kWrite)) row.request_flags = &DefinitionFlags;
@@ -42,6 +42,7 @@ constexpr CommandSpec kSearchRows[] = {
     Reading({.name = "ft._list",
              .handler = &FtList,
              .arity = Arity::Exactly(1),
+             .acl = Acl::kAdmin,
              .summary = "Lists the indexes of the database."}),
     Querying({.name = "ft.aggregate",
               .handler = &FtAggregate,
@@ -77,11 +78,13 @@ constexpr CommandSpec kSearchRows[] = {
     Removing({.name = "ft.drop",
               .handler = &FtDrop,
               .arity = Arity::AtLeast(2),
+              .acl = Acl::kDangerous,
               .summary = "Removes an index, and by default its documents.",
               .arguments = "index [!KEEPDOCS]"}),
     Removing({.name = "ft.dropindex",
               .handler = &FtDropIndex,
               .arity = Arity::AtLeast(2),
+              .acl = Acl::kDangerous,
               .summary = "Removes an index, and with DD its documents.",
               .arguments = "index [!DD]"}),
     Querying({.name = "ft.info",
