@@ -31,7 +31,7 @@ ExtensionFamily BuiltInSearch::AsExtension() {
           .commands = {search::SearchCommands()},
           .categories = Acl::kSearch,
           .directives = {"search-timeout", "search-default-dialect", "search-max-search-results",
-                         "search-max-aggregate-results"},
+                         "search-max-aggregate-results", "search-max-query-memory"},
           .state = &family_,
           .has_indexes = [this] { return !engine_.keyspace.index_records().all().empty(); },
           .on_offer = [this](bool offered) { family_.catalog.SetOffered(offered); }};
@@ -50,6 +50,9 @@ void BuiltInSearch::WriteInfo(InfoText& text) const {
   text.Add("search_unlinked_vectors", totals.unlinked_vectors);
   text.Add("search_used_memory_indexes", bytes.counted + bytes.uncounted);
   text.Add("search_uncounted_memory", bytes.uncounted);
+  text.Add("search_query_memory", family_.query_memory.bytes());
+  text.Add("search_query_memory_limit", family_.query_memory.limit());
+  text.Add("search_query_memory_failures", family_.query_memory.revocations());
   text.Add("search_total_query_commands", family_.queries.counters().begun);
   text.Add("search_total_active_queries", family_.queries.waiting());
   text.Add("search_timeouts", family_.queries.counters().timed_out);

@@ -24,7 +24,9 @@ class BuiltInSearch final : private search::Membership {
   void Stop() { family_.queries.CancelAll(); }
 
   ExtensionFamily AsExtension();
-  uint64_t uncounted_bytes() const { return family_.indexes.bytes().uncounted; }
+  uint64_t uncounted_bytes() const {
+    return family_.indexes.bytes().uncounted + family_.query_memory.bytes();
+  }
   void WriteInfo(InfoText& text) const;
   admin::SearchMetrics Metrics() const;
 

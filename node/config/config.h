@@ -254,6 +254,7 @@ struct Config {
   bool builtin_json = true, builtin_sketches = true, builtin_search = true;
   int64_t search_timeout = 30'000, search_default_dialect = 1;
   int64_t search_max_search_results = 1'000'000, search_max_aggregate_results = 1'000'000;
+  uint64_t search_max_query_memory = 0;
   BloomFormat bf_format = BloomFormat::kRedis;
   double bf_error_rate = 0.01;
   int64_t bf_initial_size = 100, bf_expansion_factor = 2;

@@ -153,6 +153,11 @@ search-default-dialect:
   meaning: The dialect of a query without `DIALECT`.
 search-max-aggregate-results:
   meaning: The most rows that `FT.AGGREGATE` may return.
+search-max-query-memory:
+  meaning: >-
+    The working memory that all queries of a node share, on top of `maxmemory`. Beyond it, the
+    largest query fails. 0 means a quarter of `maxmemory`, but at least 128 MiB and at most 2 GiB.
+    Without `maxmemory`, it means 2 GiB.
 search-max-search-results:
   meaning: The highest sum of the offset and the count in the `LIMIT` of `FT.SEARCH`.
 search-timeout:

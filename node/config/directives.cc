@@ -238,6 +238,7 @@ constexpr Directive kTable[] = {
         int64_t{1} << 31),
     Int("search-max-aggregate-results", "", 0, kLive, &Config::search_max_aggregate_results, 0,
         int64_t{1} << 31),
+    Size("search-max-query-memory", "", 0, kLive, &Config::search_max_query_memory, 0, kLongMax),
     Enum<&Config::bf_format>("bf-format", "", 0, kLive, kBloomFormats),
     Special("bf-error-rate", "", 0, kLive, fields::kErrorRate),
     Int("bf-initial-size", "", 0, kLive, &Config::bf_initial_size, 1, 1 << 30),

@@ -6,7 +6,9 @@
 #define SLOTMESH_NODE_ENGINE_ENGINE_H_
 
 #include <cstdint>
+#include <functional>
 #include <string_view>
+#include <vector>
 
 #include "absl/random/bit_gen_ref.h"
 #include "node/acl/user.h"
@@ -109,6 +111,8 @@ struct Engine {
   // Null: there are no limits.
   MemoryLimit* memory_limit = nullptr;
   ClientLimit* client_limit = nullptr;
+  // The memory of the search indexes of ordinary databases, by hash slot. Null without search.
+  std::function<std::vector<uint64_t>()> index_bytes_by_slot;
   // Bytes in use, refreshed by the composition root's timer.
   uint64_t used_memory_bytes = 0;
   // Why writes are refused while what they change cannot be saved; empty: they are not.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <utility>
+#include <vector>
 
 #include "node/engine/all_nodes.h"
 #include "node/load/client_reports.h"
@@ -124,8 +125,13 @@ admin::SlotLoads LoadReports::ReportSlots(QuestionKind kind) {
                           .memory_bytes = engine_.used_memory_bytes,
                           .maxmemory_bytes = engine_.config.maxmemory,
                           .percent_refreshed = census_.percent_refreshed()};
+  // The target of a move indexes the keys that it receives, so a slot's memory includes its
+  // indexes.
+  std::vector<uint64_t> index_bytes;
+  if (engine_.index_bytes_by_slot) index_bytes = engine_.index_bytes_by_slot();
   served_.ForEach([&](slots::Slot slot) {
-    const admin::SlotLoad load = LoadOf(slot, /*just_measured=*/kind != QuestionKind::kSlots);
+    admin::SlotLoad load = LoadOf(slot, /*just_measured=*/kind != QuestionKind::kSlots);
+    if (slot < index_bytes.size()) load.bytes += index_bytes[slot];
     if (load.keys > 0 || load.millirequests > 0) report.slots.push_back(load);
   });
   return report;

@@ -60,6 +60,9 @@ admin::DataSizes MeasureData(const Engine& engine, const ConfigStore& settings,
       sizes.hash_slot_expiring_keys += database.expiring();
     }
   }
+  if (engine.index_bytes_by_slot) {
+    for (const uint64_t bytes : engine.index_bytes_by_slot()) sizes.hash_slot_bytes += bytes;
+  }
   return sizes;
 }
 

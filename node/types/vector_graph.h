@@ -141,6 +141,10 @@ class VectorGraph::Walk {
   void set_reach(float distance) { reach_ = distance; }
   // The number of nodes whose distance is known.
   size_t measured() const { return measured_; }
+  size_t MemoryUsage() const {
+    return seen_.capacity() * sizeof(uint64_t) +
+           (open_.capacity() + found_.capacity()) * sizeof(Hit);
+  }
 
  private:
   bool See(uint32_t number);

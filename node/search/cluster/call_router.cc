@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "node/search/indexes/memory_of.h"
 #include "slots/base/time_units.h"
 
 namespace slotmesh::node::search {
@@ -43,10 +44,9 @@ void CallRouter::Deliver(const slots::NodeId& from, Frame frame) {
   if (found == rounds_.end()) return;
   Round& round = *found->second;
   if (auto* part = std::get_if<PartFrame>(&body)) {
-    if (part->ends_window) {
-      Send(from, {frame.id, ProbeFrame()});  // Acknowledges the window.
-      round.task_.Wake();  // The round fails if the results have become too large.
-    }
+    if (part->ends_window) Send(from, {frame.id, ProbeFrame()});  // Acknowledges the window.
+    // A part wakes no task, so it must be accounted for here.
+    round.memory_.Add(MemoryOf(part->bytes));
     return round.coverage_.OnPart(frame.id.call, std::move(part->bytes));
   }
   round.coverage_.OnAnswer(round.task_.now_ns(), frame.id.call,
@@ -54,10 +54,11 @@ void CallRouter::Deliver(const slots::NodeId& from, Frame frame) {
   round.task_.Wake();
 }
 
-Round::Round(CallRouter& router, ScheduledTask& task, const QueryCall& query_call,
-             const slots::SlotSet& slots, bool prefers_replicas)
+Round::Round(CallRouter& router, ScheduledTask& task, QueryMemory::Account& memory,
+             const QueryCall& query_call, const slots::SlotSet& slots, bool prefers_replicas)
     : router_(router),
       task_(task),
+      memory_(memory),
       query_call_(query_call),
       id_(++router.last_round_),
       // A query may have two rounds, and the second ones must not all reach the same replica.

@@ -47,9 +47,9 @@ class CallRouter {
 // Its destruction cancels the outstanding calls.
 class Round {
  public:
-  // `task` is woken when Run() can continue.
-  Round(CallRouter& router, ScheduledTask& task, const QueryCall& query_call,
-        const slots::SlotSet& slots, bool prefers_replicas);
+  // `task` is woken when Run() can continue. The results that arrive are added to `memory`.
+  Round(CallRouter& router, ScheduledTask& task, QueryMemory::Account& memory,
+        const QueryCall& query_call, const slots::SlotSet& slots, bool prefers_replicas);
   ~Round();
   Round(const Round&) = delete;
   Round& operator=(const Round&) = delete;
@@ -68,6 +68,7 @@ class Round {
 
   CallRouter& router_;
   ScheduledTask& task_;
+  QueryMemory::Account& memory_;
   const QueryCall& query_call_;
   const uint64_t id_;
   Coverage coverage_;

@@ -13,7 +13,10 @@ namespace slotmesh::node::search {
 
 absl::Status NoSuchIndex(std::string_view name) {
   constexpr size_t kShownBytesMax = 128;
-  return absl::NotFoundError(StrCat(name.substr(0, kShownBytesMax), ": no such index"));
+  // Client libraries detect a missing index by one of these three phrases, from different versions
+  // of RediSearch.
+  return absl::NotFoundError(StrCat(
+      "Index not found (Unknown index name): ", name.substr(0, kShownBytesMax), ": no such index"));
 }
 
 Coordinator::Coordinator(const SearchContext& context, CallRouter* router, ScheduledTask* task,
@@ -22,6 +25,8 @@ Coordinator::Coordinator(const SearchContext& context, CallRouter* router, Sched
       router_(router),
       task_(task),
       options_(options),
+      // A deletion must not stop with a part of the documents deleted.
+      memory_(context.query_memory, options.deletes ? nullptr : task),
       index_(std::move(index)),
       all_slots_{.slots = SlotsOfDatabase(context.engine.keyspace, index_->updater().database())},
       query_call_{
@@ -97,11 +102,15 @@ void Coordinator::BeginRound(Purpose purpose) {
     return status_.Update(absl::FailedPreconditionError(
         "This request needs other nodes, so it cannot run in a transaction, a script or a module"));
   }
-  round_ = std::make_unique<Round>(*router_, *task_, query_call_, all_slots_.slots,
+  round_ = std::make_unique<Round>(*router_, *task_, memory_, query_call_, all_slots_.slots,
                                    options_.prefers_replicas);
 }
 
 bool Coordinator::Run(Budget& budget) {
+  if (memory_.is_revoked()) {
+    status_ = context_.query_memory.Error();
+    return true;
+  }
   if (Gather(budget)) {
     if (!merger_) return true;  // The request has failed, or was a deletion.
     if (merger_->Run(reply_, budget)) {
@@ -116,8 +125,17 @@ bool Coordinator::Run(Budget& budget) {
     TimeOut();
     return true;
   }
+  memory_.Set(MemoryUsage());
   task_->WakeAt(deadline_ns_);
   return false;
+}
+
+size_t Coordinator::MemoryUsage() const {
+  size_t bytes = sizeof(*this) + MemoryOfRequest(query_call_) + output_.memory_bytes();
+  if (pass_ != nullptr) bytes += pass_->MemoryUsage();
+  if (round_ != nullptr) bytes += round_->coverage().held_bytes();
+  if (merger_) bytes += merger_->MemoryUsage();
+  return bytes;
 }
 
 bool Coordinator::Gather(Budget& budget) {

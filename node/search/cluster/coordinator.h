@@ -70,11 +70,13 @@ class Coordinator {
   void EndRound();
   void BeginMerge(std::vector<ShardResult> results);
   void TimeOut();
+  size_t MemoryUsage() const;
 
   const SearchContext context_;
   CallRouter* const router_;
   ScheduledTask* const task_;
   const Options options_;
+  QueryMemory::Account memory_;
   std::shared_ptr<LiveIndex> index_;
   const Assignment all_slots_;
   QueryCall query_call_;

@@ -5,6 +5,7 @@
 #include "node/cluster/link/peers.h"
 #include "node/resp/errors.h"
 #include "node/search/cluster/membership.h"
+#include "node/search/indexes/memory_of.h"
 #include "node/types/extension_type.h"
 #include "slots/base/strings.h"
 
@@ -133,11 +134,8 @@ void Coverage::OnPart(uint64_t call, std::string bytes) {
   const auto found = subqueries_.find(call);
   if (found == subqueries_.end() || found->second.state != Subquery::State::kCalled || done())
     return;
-  held_bytes_ += bytes.size();
+  held_bytes_ += MemoryOf(bytes);
   found->second.received.parts.push_back(std::move(bytes));
-  if (held_bytes_ <= options_.held_bytes_max) return;
-  status_ = absl::ResourceExhaustedError(
-      StrCat("The shards' results exceed ", options_.held_bytes_max, " bytes"));
 }
 
 void Coverage::OnAnswer(int64_t now_ns, uint64_t call, AnswerFrame frame) {
@@ -199,7 +197,7 @@ void Coverage::Accept(int64_t now_ns, Subquery subquery, Answer answer) {
 void Coverage::Retry(int64_t now_ns, Subquery& subquery, const slots::SlotSet& slots,
                      std::string wait_reason) {
   for (ShardResult* result : {&subquery.first_result, &subquery.received}) {
-    for (const std::string& part : std::exchange(result->parts, {})) held_bytes_ -= part.size();
+    for (const std::string& part : std::exchange(result->parts, {})) held_bytes_ -= MemoryOf(part);
   }
   if (slots.empty()) return;
   const int64_t backoff_ns =

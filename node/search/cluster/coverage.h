@@ -43,8 +43,7 @@ class Coverage {
   struct Options {
     slots::NodeId self;
     bool prefers_replicas = false;
-    uint64_t replica_choice = 0;              // Chooses among the replicas of a shard.
-    size_t held_bytes_max = size_t{1} << 30;  // Of all results. More fails the request.
+    uint64_t replica_choice = 0;  // Chooses among the replicas of a shard.
   };
   struct Output {
     enum class Type : uint8_t { kCall, kProbe, kCancel };
@@ -67,6 +66,8 @@ class Coverage {
   bool done() const { return subqueries_.empty() || !status_.ok(); }
   const absl::Status& status() const { return status_; }
   int64_t next_step_ns() const;
+  // The memory of the results so far.
+  size_t held_bytes() const { return held_bytes_; }
   // Says why a slot is not served yet. REQUIRES: !done().
   std::string DescribeWait(const slots::SlotMap& map) const;
   // REQUIRES: done(), and status() is OK.

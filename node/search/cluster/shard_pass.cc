@@ -6,6 +6,7 @@
 #include "node/engine/request_filter.h"
 #include "node/engine/too_few_copies.h"
 #include "node/resp/errors.h"
+#include "node/search/indexes/memory_of.h"
 
 namespace slotmesh::node::search {
 namespace {
@@ -53,6 +54,17 @@ bool DeleteDocument(Engine& engine, int database, const Definition& definition,
 }
 
 }  // namespace
+
+size_t MemoryOfRequest(const QueryCall& query_call) {
+  constexpr size_t kCopies = 3;  // The call's, the parsed one, and the one for SLOWLOG.
+  return kCopies * MemoryOf(query_call.words);
+}
+
+size_t ShardPass::MemoryUsage() const {
+  return sizeof(*this) + answer_.keys.capacity() * sizeof(std::string) + listed_bytes_ +
+         MemoryOf(answer_.parts) + (lister_ ? lister_->MemoryUsage() : 0) +
+         (job_ ? job_->MemoryUsage() : 0);
+}
 
 bool ShardPass::Run(Budget& budget) {
   while (phase_ != Phase::kDone) {
@@ -127,6 +139,7 @@ void ShardPass::OnPreempted() {
   entered_ = false;
   Release();
   answer_ = {};
+  listed_bytes_ = 0;
   phase_ = Phase::kNew;
   if (in_.task != nullptr) in_.task->Wake();
 }
@@ -143,7 +156,7 @@ bool ShardPass::ListKeys(Budget& budget) {
     if (!lister_has_matched_) return false;
     answer_.keys.reserve(lister_->count());
     const auto add = [&](const Hit& hit) {
-      answer_.keys.emplace_back(hit.key);
+      listed_bytes_ += MemoryOf(answer_.keys.emplace_back(hit.key));
       budget.Spend(kCopyNanos);
     };
     if (!lister_->Visit(nullptr, budget, add)) return false;
@@ -204,6 +217,7 @@ bool ShardPass::DeleteKeys(Budget& budget) {
       return Abort(CallOutcome::kRefused, kKeysMoved);
     }
     if (!DeleteDocument(engine, updater.database(), *updater.definition(), key)) return RetrySoon();
+    listed_bytes_ -= MemoryOf(keys.back());
     keys.pop_back();
     if (!budget.Spend(kDeletionNanos)) return false;
   }

@@ -25,6 +25,9 @@
 
 namespace slotmesh::node::search {
 
+// An estimate for the words of a request, their copies, and the Request that they are parsed into.
+size_t MemoryOfRequest(const QueryCall& query_call);
+
 class ShardPass final : private IndexReader {
  public:
   // The references must outlive the pass.
@@ -52,6 +55,7 @@ class ShardPass final : private IndexReader {
   Answer& answer() { return answer_; }
   // Says why the pass is not done.
   std::string_view DescribeWait() const;
+  size_t MemoryUsage() const;
 
  private:
   enum class Phase : uint8_t {
@@ -92,6 +96,7 @@ class ShardPass final : private IndexReader {
   Phase phase_ = Phase::kNew;
   bool entered_ = false;  // The LiveIndex has this pass as a reader, admitted or waiting.
   Answer answer_;
+  size_t listed_bytes_ = 0;  // Of the keys in `answer_`, which are too many to sum in each slice.
   Scope scope_;
   const Query all_documents_ = {};
   std::optional<Matcher> lister_;

@@ -8,6 +8,7 @@
 #include "node/resp/errors.h"
 #include "node/search/cluster/shard_pass.h"
 #include "node/search/execution/evaluate.h"
+#include "node/search/indexes/memory_of.h"
 #include "node/search/parser/request_parser.h"
 #include "slots/base/time_units.h"
 
@@ -20,7 +21,10 @@ class ShardService::Call final : private ScheduledTask {
         service_(service),
         key_(std::move(key)),
         frame_(std::move(frame)),
-        deadline_ns_(now_ns() + frame_.timeout_ms * kNanosPerMilli) {
+        deadline_ns_(now_ns() + frame_.timeout_ms * kNanosPerMilli),
+        // A deletion must not stop with a part of the documents deleted.
+        memory_(service.context_.query_memory,
+                frame_.query_call.purpose == Purpose::kDeletion ? nullptr : this) {
     Wake();
   }
 
@@ -33,12 +37,19 @@ class ShardService::Call final : private ScheduledTask {
 
  private:
   void Step(Budget& budget) override {
+    if (memory_.is_revoked())
+      answer_ = Answer{CallOutcome::kFailed, WireText(service_.context_.query_memory.Error())};
     if (!answer_) answer_ = Compute(budget);
-    if (!answer_) return WakeAt(deadline_ns_);
+    if (!answer_) return Pause();
     pass_.reset();  // A pass that has timed out may still hold the index.
-    if (!SendAnswer(budget) && now_ns() < deadline_ns_) return WakeAt(deadline_ns_);
+    if (!SendAnswer(budget) && now_ns() < deadline_ns_) return Pause();
     // This destroys the call, so the key is passed as a copy.
     service_.calls_.erase(Key(key_));
+  }
+
+  void Pause() {
+    memory_.Set(frame_bytes_ + (answer_ ? MemoryOf(answer_->parts) : pass_->MemoryUsage()));
+    WakeAt(deadline_ns_);
   }
 
   // Returns nothing while the pass needs further slices and has time left.
@@ -108,7 +119,10 @@ class ShardService::Call final : private ScheduledTask {
   ShardService& service_;
   const Key key_;
   const CallFrame frame_;
+  const size_t frame_bytes_ = sizeof(*this) + MemoryOfRequest(frame_.query_call) +
+                              MemoryOf(frame_.assignment.excluded_keys);
   const int64_t deadline_ns_;
+  QueryMemory::Account memory_;
   std::shared_ptr<LiveIndex> index_;
   Request request_;
   std::optional<ShardPass> pass_;

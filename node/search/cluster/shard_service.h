@@ -15,6 +15,7 @@
 #include "node/search/cluster/messages.h"
 #include "node/search/cluster/servable_slots.h"
 #include "node/search/local/local_indexes.h"
+#include "node/search/local/query_memory.h"
 #include "node/search/local/scheduler.h"
 
 namespace slotmesh::node::search {
@@ -25,6 +26,7 @@ struct SearchContext {
   Scheduler& scheduler;
   LocalIndexes& indexes;
   ServableSlots& servable_slots;
+  QueryMemory& query_memory;
 };
 
 class ShardService {

@@ -166,7 +166,7 @@ TEST_F(QueriesTest, AQueryFollowsNewFieldsButNotNewPrefixes) {
   EXPECT_TRUE(node_.Await(*client_).starts_with(":1000 "));
   node_.Send(*client_, kLoadAll);
   node_.Define("SCHEMA n TAG");
-  EXPECT_EQ(node_.Await(*client_), "-ERR i: no such index");
+  EXPECT_EQ(node_.Await(*client_), "-ERR Index not found (Unknown index name): i: no such index");
 }
 
 TEST_F(QueriesTest, AQueryOfManySlicesIsLoggedOnceWithItsWholeTime) {
@@ -199,6 +199,51 @@ TEST_F(QueriesTest, WaitingQueriesAreBoundedAndEndWithTheirClients) {
   for (const auto& client : clients) node_.test.Forget(*client);
   node_.Settle();
   EXPECT_EQ(node_.family.queries.waiting(), 0);
+}
+
+TEST_F(QueriesTest, APausedQueryHasAnAccountUntilItsClientLeaves) {
+  const std::unique_ptr<Client> leaving = node_.Connect();
+  node_.Send(*leaving, kLoadAll);
+  node_.Turn();
+  EXPECT_GT(node_.family.query_memory.bytes(), 0);
+  node_.test.Forget(*leaving);
+  node_.Settle();
+  EXPECT_EQ(node_.family.query_memory.bytes(), 0);
+}
+
+class QueryMemoryTest : public QueriesTest {
+ protected:
+  QueryMemoryTest() {
+    // Loading all documents takes 4 MB, and loading their tags far less.
+    for (int i = 0; i < written_; ++i)
+      node_.Call(StrCat("HSET d", i, " x ", std::string(4000, 'x')));
+    node_.Settle();
+  }
+  void SetLimit(std::string_view bytes) {
+    ASSERT_TRUE(node_.test.settings().Set({"search-max-query-memory", bytes}).ok());
+  }
+};
+
+TEST_F(QueryMemoryTest, OnlyTheLargestQueryFailsAtTheLimit) {
+  SetLimit("1mb");
+  const std::unique_ptr<Client> small = node_.Connect();
+  node_.Send(*client_, kLoadAll);
+  while (client_->waits()) {
+    if (!small->waits()) node_.Send(*small, "FT.SEARCH i * RETURN 1 n LIMIT 0 1000");
+    node_.Turn();
+  }
+  EXPECT_NE(node_.Await(*client_).find("search-max-query-memory"), std::string::npos);
+  EXPECT_EQ(node_.Await(*small).find("-ERR"), std::string::npos);
+  EXPECT_EQ(node_.family.query_memory.revocations(), 1);
+  EXPECT_EQ(node_.family.query_memory.bytes(), 0);
+  SetLimit("16mb");
+  EXPECT_TRUE(node_.Call(kLoadAll).starts_with(":1000 "));
+}
+
+TEST_F(QueryMemoryTest, ADeletionFinishesWhateverTheLimit) {
+  SetLimit("1");
+  EXPECT_EQ(node_.Call("FT.DROPINDEX i DD"), "+OK");
+  EXPECT_EQ(node_.engine.keyspace.database(0).size(), 0);
 }
 
 TEST_F(QueriesTest, EvictedDocumentsStopCountingAtOnce) {

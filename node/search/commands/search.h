@@ -47,6 +47,7 @@
 #include "node/search/commands/queries.h"
 #include "node/search/definitions/index_catalog.h"
 #include "node/search/local/local_indexes.h"
+#include "node/search/local/query_memory.h"
 
 namespace slotmesh::node::search {
 
@@ -69,7 +70,8 @@ struct SearchFamily {
         scheduler(deps.loop),
         indexes(deps.engine, deps.listener, scheduler, catalog),
         servable_slots(deps.engine, deps.cluster),
-        context{deps.engine, scheduler, indexes, servable_slots},
+        query_memory(deps.engine.config),
+        context{deps.engine, scheduler, indexes, servable_slots, query_memory},
         router(deps.cluster == nullptr ? nullptr
                                        : std::make_unique<CallRouter>(context, *deps.cluster)),
         queries(context, router.get(), deps.accounting) {}
@@ -79,6 +81,7 @@ struct SearchFamily {
   Scheduler scheduler;
   LocalIndexes indexes;
   ServableSlots servable_slots;
+  QueryMemory query_memory;
   SearchContext context;
   std::unique_ptr<CallRouter> router;  // Null on a standalone node.
   Queries queries;

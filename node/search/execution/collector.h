@@ -16,6 +16,8 @@ class Collector {
   virtual void Add(ConstRow row, Budget& budget) = 0;
   // Writes each of its results to `row`, and calls `visit`. No Add() may follow.
   virtual bool Drain(Row row, Budget& budget, absl::FunctionRef<void()> visit) = 0;
+  // Without what it has taken from the workspace.
+  virtual size_t MemoryUsage() const = 0;
 };
 
 }  // namespace slotmesh::node::search

@@ -12,6 +12,7 @@
 #include "node/search/execution/accumulator.h"
 #include "node/search/execution/collector.h"
 #include "node/search/execution/workspace.h"
+#include "node/search/indexes/memory_of.h"
 
 namespace slotmesh::node::search {
 
@@ -26,6 +27,7 @@ class Grouper final : public Collector {
   void Add(ConstRow row, Budget& budget) override;
   // REQUIRES: the row stays unchanged between calls.
   bool Drain(Row row, Budget& budget, absl::FunctionRef<void()> visit) override;
+  size_t MemoryUsage() const override { return MemoryOf(recent_) + MemoryOf(values_); }
 
   // A shard calls this instead of Drain(). The merger passes each record to AddRecord().
   bool DrainRecords(Budget& budget, absl::FunctionRef<void(ConstRow)> visit);

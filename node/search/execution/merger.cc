@@ -202,6 +202,14 @@ class Merger::State {
 
   FirstError& error() { return workspace_.error; }
 
+  size_t MemoryUsage() const {
+    size_t bytes = sizeof(*this) + workspace_.MemoryUsage();
+    for (const ResultReader& reader : readers_) bytes += reader.MemoryUsage();
+    if (source_ != nullptr) bytes += source_->MemoryUsage();
+    if (sink_ != nullptr) bytes += sink_->MemoryUsage();
+    return bytes;
+  }
+
   bool Run(Reply& reply, Budget& budget) {
     if (!reply_start_) reply_start_ = reply.buffer().end_position();
     if (request_.kind == RequestKind::kInfo) {
@@ -331,5 +339,7 @@ Merger::~Merger() = default;
 bool Merger::Run(Reply& reply, Budget& budget) { return state_->Run(reply, budget); }
 
 const absl::Status& Merger::status() const { return state_->error().status(); }
+
+size_t Merger::MemoryUsage() const { return state_->MemoryUsage(); }
 
 }  // namespace slotmesh::node::search

@@ -30,6 +30,8 @@ class Merger {
   // nothing else uses until the merger is done.
   bool Run(Reply& reply, Budget& budget);
   const absl::Status& status() const;
+  // Without the reply.
+  size_t MemoryUsage() const;
 
  private:
   class State;

@@ -24,6 +24,7 @@
 #include "node/search/execution/top_heap.h"
 #include "node/search/execution/workspace.h"
 #include "node/search/indexes/budget.h"
+#include "node/search/indexes/memory_of.h"
 #include "node/search/matching/matcher.h"
 #include "node/types/hash.h"
 #include "slots/base/status_macros.h"
@@ -39,6 +40,7 @@ class RowLoader {
   RowLoader(const Request& request, bool early, Workspace& workspace);
 
   bool has_columns() const { return !targets_.empty(); }
+  size_t MemoryUsage() const { return MemoryOf(all_fields_); }
   // Returns false if the entry is null or no document. The cells are valid until the next call, and
   // until the entry changes or the workspace's row ends.
   bool Load(const Entry* entry, UnixMillis now, Row row, Budget& budget);
@@ -165,6 +167,8 @@ class TopHits {
         flipped_bits_(!step.keys.empty() && step.keys[0].descending ? UINT64_MAX : 0),
         top_(step.end) {}
 
+  size_t MemoryUsage() const { return top_.MemoryUsage(); }
+
   void Add(const Hit& hit, Budget& budget) {
     const double number = NumberOfHit(hit, column_, index_);
     // A missing number is last in both directions. Without a sort key all ranks are equal, and the
@@ -265,6 +269,14 @@ class ShardJob::State {
     if (phase_ == Phase::kCollect && ok() && Collect(slice)) phase_ = Phase::kWrite;
     if (phase_ == Phase::kWrite && ok() && Write(slice)) phase_ = Phase::kDone;
     return phase_ == Phase::kDone || !ok();
+  }
+
+  size_t MemoryUsage() const {
+    size_t bytes = sizeof(*this) + matcher_.MemoryUsage() + workspace_.MemoryUsage() +
+                   early_loader_.MemoryUsage() + late_loader_.MemoryUsage() + writer_.MemoryUsage();
+    if (top_hits_) bytes += top_hits_->MemoryUsage();
+    if (collector_ != nullptr) bytes += collector_->MemoryUsage();
+    return bytes;
   }
 
  private:
@@ -413,5 +425,7 @@ absl::StatusOr<ShardResult> ShardJob::TakeResult() {
 }
 
 const std::vector<std::string>& ShardJob::vanished_keys() const { return state_->vanished_keys_; }
+
+size_t ShardJob::MemoryUsage() const { return state_->MemoryUsage(); }
 
 }  // namespace slotmesh::node::search

@@ -50,6 +50,7 @@ class ShardJob {
   absl::StatusOr<ShardResult> TakeResult();
   // Matches that were no longer documents when the job loaded them. The result omits them.
   const std::vector<std::string>& vanished_keys() const;
+  size_t MemoryUsage() const;
 
  private:
   class State;

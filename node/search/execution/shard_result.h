@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "node/search/execution/cell.h"
+#include "node/search/indexes/memory_of.h"
 #include "node/search/matching/matcher.h"
 #include "node/search/parser/first_error.h"
 
@@ -31,6 +32,7 @@ class ResultWriter {
   explicit ResultWriter(FirstError& error);
 
   uint64_t records() const { return records_; }
+  size_t MemoryUsage() const { return MemoryOf(result_.parts); }
   void Add(ConstRow record);
   ShardResult Finish(uint64_t matches);
 
@@ -47,6 +49,7 @@ class ResultReader {
   ResultReader(ShardResult result, FirstError& error);
 
   uint64_t matches() const { return matches_; }
+  size_t MemoryUsage() const { return MemoryOf(result_.parts); }
   // Returns false at the end, or after an error. The cells are valid until the next call.
   bool Next(Row record);
 

@@ -9,6 +9,7 @@
 #include "node/search/execution/collector.h"
 #include "node/search/execution/top_heap.h"
 #include "node/search/execution/workspace.h"
+#include "node/search/indexes/memory_of.h"
 
 namespace slotmesh::node::search {
 
@@ -19,6 +20,7 @@ class Sorter final : public Collector {
 
   void Add(ConstRow row, Budget& budget) override;
   bool Drain(Row row, Budget& budget, absl::FunctionRef<void()> visit) override;
+  size_t MemoryUsage() const override { return top_.MemoryUsage() + MemoryOf(encoded_); }
 
  private:
   // The row's rank, followed by its cells.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/search/indexes/budget.h"
+#include "node/search/indexes/memory_of.h"
 
 namespace slotmesh::node::search {
 
@@ -16,6 +17,7 @@ class TopHeap {
   explicit TopHeap(size_t capacity) : capacity_(capacity) {}
 
   size_t size() const { return items_.size(); }
+  size_t MemoryUsage() const { return MemoryOf(items_); }
   bool full() const { return unsorted_ == capacity_; }
   // REQUIRES: size() > 0.
   const Item& worst() const { return items_.front(); }

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "node/data/size_class.h"
 #include "node/search/parser/first_error.h"
 #include "node/search/parser/limits.h"
 
@@ -33,8 +34,26 @@ class RowArena final : public std::pmr::memory_resource {
     if (bytes_ > 0) blocks_.release();
     bytes_ = 0;
   }
+  size_t MemoryUsage() const { return heap_.bytes; }
 
  private:
+  // Counts the blocks, which are larger than what is used of them.
+  struct CountingHeap final : std::pmr::memory_resource {
+    void* do_allocate(size_t size, size_t alignment) override {
+      bytes += RoundToSizeClass(size);
+      return std::pmr::new_delete_resource()->allocate(size, alignment);
+    }
+    void do_deallocate(void* block, size_t size, size_t alignment) override {
+      bytes -= RoundToSizeClass(size);
+      std::pmr::new_delete_resource()->deallocate(block, size, alignment);
+    }
+    bool do_is_equal(const memory_resource& other) const noexcept override {
+      return this == &other;
+    }
+
+    size_t bytes = 0;
+  };
+
   void* do_allocate(size_t bytes, size_t alignment) override {
     bytes_ += bytes;
     error_.CheckLimit(bytes_, kResultBytesMax, "bytes in the result");
@@ -46,7 +65,8 @@ class RowArena final : public std::pmr::memory_resource {
   FirstError& error_;
   size_t bytes_ = 0;
   char first_block_[512];
-  std::pmr::monotonic_buffer_resource blocks_{first_block_, sizeof(first_block_)};
+  CountingHeap heap_;
+  std::pmr::monotonic_buffer_resource blocks_{first_block_, sizeof(first_block_), &heap_};
 };
 
 struct Workspace {
@@ -54,6 +74,7 @@ struct Workspace {
     row_arena.Clear();
     computed_bytes = 0;
   }
+  size_t MemoryUsage() const { return job_arena.MemoryUsage() + row_arena.MemoryUsage(); }
 
   FirstError error;
   RowArena job_arena{error};

@@ -142,6 +142,11 @@ class DocSet {
     }
     return std::nullopt;
   }
+  size_t MemoryUsage() const {
+    size_t bytes = segments_.capacity() * sizeof(Bitmap);
+    for (const Bitmap& segment : segments_) bytes += segment.MemoryUsage();
+    return bytes;
+  }
 
   void Add(DocId doc) { segment(SegmentOf(doc)).Add(LocalOf(doc)); }
   Bitmap& segment(size_t number) {

@@ -84,6 +84,8 @@ class Index {
   size_t MemoryUsage() const;
   // An estimate of the part of that which compaction and Maintain() will free.
   size_t GarbageBytes() const;
+  // Has only the slots with documents.
+  const absl::flat_hash_map<slots::Slot, uint32_t>& docs_per_slot() const { return docs_per_slot_; }
 
   // --- For the Matcher. ---
 

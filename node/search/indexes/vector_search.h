@@ -16,6 +16,7 @@
 #include "absl/types/span.h"
 #include "node/search/indexes/budget.h"
 #include "node/search/indexes/doc_set.h"
+#include "node/search/indexes/memory_of.h"
 #include "node/search/indexes/vector_index.h"
 #include "node/search/parser/query.h"
 #include "node/types/vector_graph.h"
@@ -40,6 +41,10 @@ class VectorSearch {
   // Each document appears once, with its nearest vector, in any order. KNN gives `count` hits if so
   // many allowed documents have a vector, and also those that tie with the farthest.
   const std::vector<VectorHit>& hits() const { return hits_; }
+  size_t MemoryUsage() const {
+    return MemoryOf(numbers_) + MemoryOf(duplicate_hits_) + MemoryOf(hits_) +
+           offered_.MemoryUsage() + (walk_ ? walk_->MemoryUsage() : 0);
+  }
 
  private:
   enum class Phase : uint8_t { kWalk, kScanUnlinked, kScanAll, kDone };

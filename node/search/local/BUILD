@@ -4,6 +4,7 @@ load("//bazel:folder.bzl", "cc_folder")
 cc_folder(
     name = "local",
     deps = [
+        "//node/config",
         "//node/engine",
         "//node/keyspace",
         "//node/resp",

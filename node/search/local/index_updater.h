@@ -61,6 +61,7 @@ class IndexUpdater {
   slots::Slot SlotOf(const HashedKey& key) const {
     return is_whole_database_ ? database_ : key.slot;
   }
+  uint64_t counted_bytes() const { return reported_.counted; }
   size_t backlog() const { return touched_.size(); }
   bool is_scanning() const { return scanning_; }
   bool needs_maintenance() const { return needs_maintenance_ && !needs_rebuild_; }

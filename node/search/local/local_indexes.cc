@@ -13,12 +13,14 @@ LocalIndexes::LocalIndexes(Engine& engine, KeyspaceListener& listener, Scheduler
       catalog_(catalog),
       memory_(scheduler, engine.keyspace) {
   catalog_.set_on_change([this] { SyncWithCatalog(); });
+  engine_.index_bytes_by_slot = [this] { return BytesByHashSlot(); };
   SyncWithCatalog();
 }
 
 LocalIndexes::~LocalIndexes() {
   catalog_.set_on_change(nullptr);
   listener_.set_follower(nullptr);
+  engine_.index_bytes_by_slot = nullptr;
 }
 
 std::shared_ptr<LiveIndex> LocalIndexes::Find(int database, std::string_view name) const {
@@ -37,6 +39,21 @@ LocalIndexes::Totals LocalIndexes::Count() const {
     totals.unlinked_vectors += stats.unlinked_vectors;
   }
   return totals;
+}
+
+// The documents of one index count as equally large.
+std::vector<uint64_t> LocalIndexes::BytesByHashSlot() const {
+  std::vector<uint64_t> bytes(slots::kSlotCount);
+  for (const auto& [definition, live] : indexes_) {
+    const IndexUpdater& updater = live->updater();
+    const Index& index = updater.index();
+    // A whole database includes its indexes in its own size.
+    if (engine_.keyspace.IsWhole(updater.database()) || index.size() == 0) continue;
+    const uint64_t per_document = updater.counted_bytes() / index.size();
+    for (const auto& [slot, documents] : index.docs_per_slot())
+      bytes[slot] += per_document * documents;
+  }
+  return bytes;
 }
 
 void LocalIndexes::SyncWithCatalog() {

@@ -42,6 +42,7 @@ class LocalIndexes : private TouchListener {
 
  private:
   void SyncWithCatalog();
+  std::vector<uint64_t> BytesByHashSlot() const;
   absl::Span<LiveIndex* const> IndexesOf(int database) const;
   bool MayCover(std::string_view key) const {
     return key.empty() || first_bytes_[static_cast<uint8_t>(key.front())];

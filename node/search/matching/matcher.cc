@@ -39,6 +39,18 @@ bool Matcher::Visit(const TextStatistics* statistics, Budget& budget,
   return runner_.Run(budget, [&] { return VisitMatches(statistics); });
 }
 
+size_t Matcher::MemoryUsage() const {
+  // A node of the tree is at least half full.
+  constexpr size_t kBytesPerDistance = 2 * sizeof(std::pair<DocId, float>);
+  size_t bytes = matches_.MemoryUsage();
+  for (const VectorMatches& matches : vector_matches_)
+    bytes += matches.docs.MemoryUsage() + matches.distances.size() * kBytesPerDistance;
+  if (in_scope_) bytes += in_scope_->MemoryUsage();
+  if (search_) bytes += search_->MemoryUsage();
+  if (scorer_) bytes += scorer_->MemoryUsage();
+  return bytes;
+}
+
 Task Matcher::ApplyScope() {
   const bool has_all_slots =
       scope_.slots == nullptr || scope_.slots->ContainsAll(index_.used_slots());
@@ -142,7 +154,7 @@ Task Matcher::ApplyFilter() {
 
 Task Matcher::SearchVectors(size_t query, const DocSet* allowed) {
   const VectorQuery& wanted = query_.vectors[query];
-  VectorSearch search(index_.vectors(wanted.field), wanted, allowed);
+  VectorSearch& search = search_.emplace(index_.vectors(wanted.field), wanted, allowed);
   // The search spends the budget itself. Spending nothing then pauses this coroutine.
   while (!search.Run(runner_.budget())) co_await runner_.Spend(0);
   // The search also returns all hits that tie with the farthest. Keys choose among those, so that
@@ -168,10 +180,11 @@ Task Matcher::SearchVectors(size_t query, const DocSet* allowed) {
     vector_matches_[query].distances.emplace(hit.doc, hit.distance);
     co_await runner_.Spend(kContainerNanos);
   }
+  search_.reset();
 }
 
 Task Matcher::VisitMatches(const TextStatistics* statistics) {
-  SegmentScorer scorer(runner_, index_.definition(), query_, plan_, statistics);
+  SegmentScorer& scorer = scorer_.emplace(runner_, index_.definition(), query_, plan_, statistics);
   for (size_t number = 0; number < index_.segments().size(); ++number) {
     if (matches_.segment(number).empty()) continue;
     co_await scorer.Score(*index_.segments()[number], matches_.segment(number));
@@ -180,6 +193,7 @@ Task Matcher::VisitMatches(const TextStatistics* statistics) {
       co_await runner_.Spend(0);
     }
   }
+  scorer_.reset();
 }
 
 // This loop runs for each match. Outside a coroutine, its variables can stay in registers.

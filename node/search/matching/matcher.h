@@ -59,6 +59,7 @@ class Matcher {
   // Without statistics, words add nothing to the scores. REQUIRES: Match() is done.
   bool Visit(const TextStatistics* statistics, Budget& budget,
              absl::FunctionRef<void(const Hit&)> visit);
+  size_t MemoryUsage() const;
 
  private:
   struct VectorMatches {
@@ -87,6 +88,9 @@ class Matcher {
   std::vector<VectorMatches> vector_matches_;  // For each of Query::vectors.
   DocSet matches_;
   uint64_t count_ = 0;
+  // These two belong to the running coroutine. They are members so that MemoryUsage() sees them.
+  std::optional<VectorSearch> search_;
+  std::optional<SegmentScorer> scorer_;
   const absl::FunctionRef<void(const Hit&)>* visit_ = nullptr;  // Of the present slice.
   SliceRunner runner_;
 };

@@ -11,6 +11,7 @@
 #include <memory>
 #include <vector>
 
+#include "node/search/indexes/memory_of.h"
 #include "node/search/indexes/segment.h"
 #include "node/search/matching/plan.h"
 #include "node/search/matching/task.h"
@@ -41,6 +42,10 @@ class SegmentScorer {
   // Replaces scored() with the matches of this segment.
   Task Score(const Segment& segment, const Bitmap& matches);
   const std::vector<ScoredDoc>& scored() const { return scored_; }
+  size_t MemoryUsage() const {
+    return MemoryOf(scored_) + MemoryOf(frequencies_) +
+           (ranks_ == nullptr ? 0 : kSegmentDocsMax * sizeof(uint16_t));
+  }
 
  private:
   // Count() sums one group's term frequencies, and AddCounted() turns them into scores.
