@@ -21,17 +21,19 @@ LARGE_QUERIES = (
 )
 # For the buffers of clients and links, which count against maxmemory. A report needs 15 MB.
 ROOM_BYTES = 3 << 20
+# A shard sends this much of each result ahead, plus one part. Until it arrives, it is in a link.
+IN_TRANSIT_BYTES = (256 + 64) << 10
 VECTORS = 3000
 DIMENSIONS = 1024
 
 
 def number(node: Node, field: str) -> int:
-    return int(node.info("everything")[field])
+    return int(node.info("default", "search")[field])
 
 
 class QueryMemoryTest(SearchTest):
-    def fill(self, nodes: list[Node]) -> None:
-        """Leaves each node only ROOM_BYTES below its limit."""
+    def fill(self, nodes: list[Node], room_bytes: int = ROOM_BYTES) -> None:
+        """Leaves each node only that room below its limit."""
         nodes[0].call("FT.CREATE", "docs", "PREFIX", 1, "doc:", "SCHEMA", "user", "TAG", "n",
                       "NUMERIC", "SORTABLE")
         script = ("for i = ARGV[1], ARGV[2], ARGV[3] do "
@@ -43,7 +45,7 @@ class QueryMemoryTest(SearchTest):
         self.assertEqual(nodes[0].call("FT.SEARCH", "docs", "*", "LIMIT", 0, 0), [DOCUMENTS])
         for node in nodes:
             counted = number(node, "used_memory") - number(node, "mem_not_counted_for_evict")
-            node.call("CONFIG", "SET", "maxmemory", counted + ROOM_BYTES,
+            node.call("CONFIG", "SET", "maxmemory", counted + room_bytes,
                       "maxmemory-policy", "allkeys-lru")
 
     def query_under_writes(self, nodes: list[Node], queries: list[str]) -> list[object]:
@@ -78,7 +80,7 @@ class QueryMemoryTest(SearchTest):
 
     def test_queries_beyond_their_common_limit_fail_and_name_it(self) -> None:
         nodes = self.form(2, options={**STEADY, "search-max-query-memory": "32mb"})
-        self.fill(nodes)
+        self.fill(nodes, ROOM_BYTES + 16 * IN_TRANSIT_BYTES)
         replies = self.query_under_writes(nodes, [REPORT] * 16)
         errors = [str(reply) for reply in replies if isinstance(reply, RespError)]
         self.assertGreater(len(errors), 0)
