@@ -98,7 +98,11 @@ std::optional<uint64_t> FailoverMachine::OffsetOf(const ControlFacts& facts,
   const auto since = replica_since_.find(member.member->id);
   const bool outdated = since != replica_since_.end() &&
                         (beat.map.log != map_->version().log || beat.map.sequence < since->second);
-  if (outdated || beat.boot != facts.view.BootOf(member.member->id)) return std::nullopt;
+  // Gossip can report a restarted member as alive before its first beat arrives, and before the
+  // ledger knows of the restart. The last beat is then still that of the process that has died.
+  const bool is_current_process =
+      beat.boot == member.boot && beat.boot == facts.view.BootOf(member.member->id);
+  if (outdated || !is_current_process) return std::nullopt;
   return beat.replication_offset;
 }
 

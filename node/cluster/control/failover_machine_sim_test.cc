@@ -291,6 +291,29 @@ TEST(FailoverMachineSim, Safety14SyncedShardPrefersItsSetToFilesThatMayBeAnOlder
             absl::ZeroDuration());
 }
 
+TEST(FailoverMachineSim, Safety1ARestartedReplicaIsNotPromotedOnItsFormerOffset) {
+  for (const bool has_restarted : {false, true}) {
+    Log log;
+    log.AddPrimary(0, 0, slots::SlotSet::Of(0, 9));
+    log.AddReplica(1, 0);
+    FailoverMachine machine({.boot = 1, .node_timeout = kNodeTimeout}, kStart);
+    machine.OnMap(log.state().map());
+    Peers peers;
+    for (const int node : {0, 1}) {
+      gossip::Beat beat = {.node = NodeOf(node), .boot = 1};
+      beat.map = log.state().map()->version();
+      beat.replication_offset = 5;
+      peers.Hear(kStart, beat);
+    }
+    peers.DeclareDead(kStart, NodeOf(0));
+    if (has_restarted) peers.HearOfRestart(kStart, NodeOf(1));
+    const LocalState local;
+    ControlOutput out;
+    EXPECT_EQ(machine.Step(log.Facts(kStart, NodeOf(200), peers, local), &out).size(),
+              has_restarted ? 0u : 1u);
+  }
+}
+
 TEST(FailoverMachineSim, APrimaryAdvisesAcceptEmptyOnlyOnceItHasFoundNoFiles) {
   Log log;
   log.AddPrimary(0, 0, slots::SlotSet::Of(0, 9));

@@ -18,7 +18,8 @@ slots::NodeInfo InfoOf(int number) {
 
 void Peers::Hear(absl::Time now, const gossip::Beat& beat) {
   Peer& peer = peers_[beat.node];
-  if (peer.state != gossip::State::kAlive || peer.heard.beat.boot != beat.boot) peer.since = now;
+  if (peer.state != gossip::State::kAlive || peer.boot != beat.boot) peer.since = now;
+  peer.boot = beat.boot;
   peer.member.id = beat.node;
   peer.state = gossip::State::kAlive;
   peer.heard.last = now;
@@ -31,10 +32,17 @@ void Peers::DeclareDead(absl::Time now, const slots::NodeId& node) {
   peer.since = now;
 }
 
+void Peers::HearOfRestart(absl::Time now, const slots::NodeId& node) {
+  Peer& peer = peers_.at(node);
+  ++peer.boot;
+  peer.state = gossip::State::kAlive;
+  peer.since = now;
+}
+
 gossip::MemberView Peers::ViewOf(const Peer& peer) {
   return {.member = &peer.member,
           .state = peer.state,
-          .boot = peer.heard.beat.boot,
+          .boot = peer.boot,
           .incarnation = 1,
           .since = peer.since,
           .heard = &peer.heard};

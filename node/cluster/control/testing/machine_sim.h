@@ -32,6 +32,8 @@ class Peers final : public PeerReports {
   void Hear(absl::Time now, const gossip::Beat& beat);
   // REQUIRES: the node has been heard.
   void DeclareDead(absl::Time now, const slots::NodeId& node);
+  // Others report a new process as alive, and none of its beats has arrived. REQUIRES: as above.
+  void HearOfRestart(absl::Time now, const slots::NodeId& node);
   void set_isolated(bool isolated) { isolated_ = isolated; }
 
   size_t size() const override { return peers_.size(); }
@@ -44,6 +46,7 @@ class Peers final : public PeerReports {
   struct Peer {
     gossip::Member member;
     gossip::State state = gossip::State::kAlive;
+    slots::BootId boot = 0;
     absl::Time since;
     gossip::Heard heard;
   };
