@@ -6,10 +6,26 @@
 #include "admin/import/evictions.h"
 #include "admin/import/side_checks.h"
 #include "admin/resp/backup_calls.h"
+#include "admin/view/info_fields.h"
+#include "admin/view/poll.h"
 #include "slots/base/status_macros.h"
 #include "slots/database_text.h"
 
 namespace slotmesh::admin {
+namespace {
+
+// A node indexes a key after it has acknowledged the write, and only then needs the memory for it.
+// Other clients' writes may keep the queue from ever being empty, so the wait is bounded.
+void AwaitIndexing(const ClusterWriter::Environment& cluster, const HostPort& primary) {
+  absl::StatusOr<RespClient> client = cluster.open(primary);
+  if (!client.ok()) return;
+  for (Poll poll(cluster, absl::Seconds(10), absl::Milliseconds(20)); poll.Next();) {
+    const absl::StatusOr<node::ReplyValue> info = client->Ask({"INFO", "search"});
+    if (!info.ok() || InfoNumber(ParseInfoFields(info->text), "search_pending_keys") == 0) return;
+  }
+}
+
+}  // namespace
 
 absl::StatusOr<RestoreTarget::Description> ConnectedTarget::Describe() {
   ASSIGN_OR_RETURN(const bool clustered, port_.writer().IsClustered());
@@ -59,7 +75,9 @@ KeySink& ConnectedTarget::SinkOf(const slots::DatabaseName& database) {
 }
 
 std::map<std::string, uint64_t> ConnectedTarget::CountEvictions() {
-  return admin::CountEvictions(Primaries().value_or(std::vector<HostPort>()), env_.cluster.open);
+  const std::vector<HostPort> primaries = Primaries().value_or(std::vector<HostPort>());
+  for (const HostPort& primary : primaries) AwaitIndexing(env_.cluster, primary);
+  return admin::CountEvictions(primaries, env_.cluster.open);
 }
 
 std::vector<std::string> ConnectedTarget::AwaitReplicas(const std::set<int>& databases) {

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -305,7 +306,9 @@ TEST_F(RestoreTest, ADryRunChangesNothingAndCountsWhatARealRunDoes) {
 
 TEST_F(RestoreTest, AFailedStepUpToTheKeysEndsTheRestore) {
   AddEverything();
-  for (size_t step = 0; step <= 7; ++step) {
+  for (size_t step = 0; step <= 8; ++step) {
+    // The next test shows that a failed index does not end the restore.
+    if (std::string_view(kAllSteps[step]).starts_with("index")) continue;
     SCOPED_TRACE(kAllSteps[step]);
     target_.changes.clear();
     target_.databases.clear();

@@ -113,6 +113,19 @@ class IndexMemoryTest(SearchTest):
         self.assertIn("--accept-data-loss=evictions", refusal)
         self.assertEqual(target.call("DBSIZE") + source.call("DBSIZE"), VECTORS)
 
+    def test_a_restore_counts_the_evictions_for_its_last_documents(self) -> None:
+        (source,) = self.form(1, options=STEADY)
+        source.call("FT.CREATE", "docs", "SCHEMA", "text", "TEXT")
+        # The restore writes them in one batch, and their index is ten times as large as they are.
+        for one in range(300):
+            source.call("HSET", one, "text", " ".join(f"w{one}x{word}" for word in range(300)))
+        self.backup("now")
+        target = self.standalone(STEADY)
+        limit = number(target, "used_memory") + (4 << 20)
+        target.call("CONFIG", "SET", "maxmemory", limit, "maxmemory-policy", "allkeys-lru")
+        output = self.tool("restore", self.target, "--without-config", node=target, code=1)
+        self.assertIn("reached its memory limit", output)
+
     def test_a_restore_fails_if_only_the_documents_fit(self) -> None:
         size = self.fill(self.form(2, options=STEADY))
         self.backup("now")
