@@ -211,10 +211,17 @@ absl::Status CheckOutdatedCopy(const OperationEnvironment& environment, const Cl
         StrCat("Promote ", better, " instead; to discard its copy")));
   }
   // The failover itself refuses a replica that is only outside the in-sync set, or still loads.
-  if (!view.StateOf(view.myself).shard_keys.has_value()) return absl::OkStatus();
-  return environment.Permit(Loss::kRecentWrites,
-                            name + " has only a copy from an earlier time, and may lack writes",
-                            "To serve that copy");
+  const std::optional<uint64_t> keys = view.StateOf(view.myself).shard_keys;
+  if (!keys.has_value()) return absl::OkStatus();
+  std::string fault = StrCat(name, " has only ", Counted(*keys, "key"),
+                             " from an earlier time, and may lack writes");
+  const NodeState& primary = view.StateOf(shard->primary);
+  if (primary.health == NodeHealth::kOnline && primary.report.has_value() &&
+      primary.report->keys > 0) {
+    fault += StrCat(". They would replace the ", Counted(primary.report->keys, "key"),
+                    " of its running primary ", PrimaryAddress(*view.map, shard->id));
+  }
+  return environment.Permit(Loss::kRecentWrites, fault, "To serve that copy");
 }
 
 }  // namespace
@@ -500,8 +507,13 @@ absl::Status Operations::Failover(bool force) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
   const NodeId self = view->myself;
+  // A node that another operator has removed is a primary too, but alone and without slots.
+  bool was_removed = false;
   const auto leads = [&](const ClusterView& now) {
-    return IsPrimary(now.map->ShardOf(self), self);
+    const ShardInfo* const shard = now.map->ShardOf(self);
+    if (!IsPrimary(shard, self)) return false;
+    was_removed = now.map->data().nodes.size() == 1 && shard->slots.empty();
+    return true;
   };
   if (!leads(*view)) {
     RETURN_IF_ERROR(CheckLinkForFailover(control_, environment_, *view, force));
@@ -512,9 +524,9 @@ absl::Status Operations::Failover(bool force) {
     const bool may_lose = force && environment_.accepted.Has(Loss::kRecentWrites);
     auto status = control_.Failover(force, may_lose, kStepTimeout);
     if (!status.ok()) return status;
-    status = WaitUntil("the failover", leads, kFailoverTimeout);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(WaitUntil("the failover", leads, kFailoverTimeout));
   }
+  if (was_removed) return absl::AbortedError("the node is no member of the cluster any more");
   const NodeInfo* const node = view->map->FindNode(self);
   environment_.Report(Phase::kDone,
                       StrCat(node == nullptr ? "the node" : AddressOf(*node), " is the primary"),

@@ -455,6 +455,11 @@ TEST_F(OperationsTest, FailoverEndsWhenTheReplicaIsThePrimary) {
   EXPECT_EQ(Make(control).Failover(false), absl::OkStatus());
 }
 
+TEST_F(OperationsTest, FailoverDoesNotTakeARemovedNodeForPromoted) {
+  FakeControl control(TestMapData({""}));
+  EXPECT_THAT(Message(Make(control).Failover(false)), HasSubstr("no member"));
+}
+
 TEST_F(OperationsTest, MembersAreFoundByAllTheirNames) {
   slots::SlotMapData data = TestMapData({"0-99", "100-16383"});
   data.nodes[1].id = slots::NodeId::FromBytes(std::string(19, '\x11') + "\x12");

@@ -143,7 +143,8 @@ absl::Status CheckJoiner(const HostPort& node, const OpenConnection& open,
     return absl::FailedPreconditionError(
         absl::StrCat(ToText(node),
                      " has shared users, settings, modules or indexes of its own, and a node joins "
-                     "without any. Run slotmesh config clear --node ",
+                     "without any. Drop its indexes with FT.DROPINDEX and run "
+                     "slotmesh config clear --node ",
                      ToText(node), ", or start it again with an empty directory"));
   }
   if (newcomer.keys + newcomer.whole_database_keys == 0) {

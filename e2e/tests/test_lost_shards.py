@@ -274,7 +274,9 @@ class EmptyRestartTest(ShardsTest):
         self.lose_files(primary, replica)
         self.assert_refusal_counts_keys("accept-empty", node=primary)
         self.assert_refusal_counts_keys("remove-node", replica.address)
-        with self.assertRaisesRegex(AssertionError, f"{KEYS} keys.*ACCEPT-DATA-LOSS"):
+        # The tool refuses once gossip shows the copy as outdated. Until then, the node does.
+        consent = "(--accept-data-loss=recent-writes|ACCEPT-DATA-LOSS)"
+        with self.assertRaisesRegex(AssertionError, f"{KEYS} keys.*{consent}"):
             self.slotmesh("failover", replica.address, "--force")
         self.slotmesh("failover", replica.address, "--force", "--accept-data-loss")
         self.assert_healthy(KEYS)
