@@ -224,6 +224,21 @@ absl::Status CheckOutdatedCopy(const OperationEnvironment& environment, const Cl
   return environment.Permit(Loss::kRecentWrites, fault, "To serve that copy");
 }
 
+// Runs the guards of this replica's promotion, and waits until a hand-over can begin.
+absl::Status PrepareFailover(ClusterControl& control, const OperationEnvironment& environment,
+                             const ClusterView& view, bool force) {
+  RETURN_IF_ERROR(CheckLinkForFailover(control, environment, view, force));
+  if (force) RETURN_IF_ERROR(CheckOutdatedCopy(environment, view));
+  RETURN_IF_ERROR(EvictionGuard(control, environment).CheckPromotion(view.myself));
+  return force ? absl::OkStatus() : AwaitSteadyLeader(control, environment);
+}
+
+// True for the map of a removed member, which shows it as the primary of a cluster of its own.
+bool IsAloneWithoutSlots(const slots::SlotMap& map) {
+  const auto is_empty = [](const ShardInfo& shard) { return shard.slots.empty(); };
+  return map.data().nodes.size() == 1 && std::ranges::all_of(map.data().shards, is_empty);
+}
+
 }  // namespace
 
 absl::Status Operations::AddNode(const NodeAddress& node, const std::string& replica_of) {
@@ -507,23 +522,16 @@ absl::Status Operations::Failover(bool force) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return view.status();
   const NodeId self = view->myself;
-  // A node that another operator has removed is a primary too, but alone and without slots.
   bool was_removed = false;
   const auto leads = [&](const ClusterView& now) {
-    const ShardInfo* const shard = now.map->ShardOf(self);
-    if (!IsPrimary(shard, self)) return false;
-    was_removed = now.map->data().nodes.size() == 1 && shard->slots.empty();
-    return true;
+    was_removed = IsAloneWithoutSlots(*now.map);
+    return IsPrimary(now.map->ShardOf(self), self);
   };
   if (!leads(*view)) {
-    RETURN_IF_ERROR(CheckLinkForFailover(control_, environment_, *view, force));
-    if (force) RETURN_IF_ERROR(CheckOutdatedCopy(environment_, *view));
-    RETURN_IF_ERROR(EvictionGuard(control_, environment_).CheckPromotion(self));
-    if (!force) RETURN_IF_ERROR(AwaitSteadyLeader(control_, environment_));
+    RETURN_IF_ERROR(PrepareFailover(control_, environment_, *view, force));
     environment_.Report(Phase::kFailover, force ? "taking over" : "asking the primary to make way");
     const bool may_lose = force && environment_.accepted.Has(Loss::kRecentWrites);
-    auto status = control_.Failover(force, may_lose, kStepTimeout);
-    if (!status.ok()) return status;
+    RETURN_IF_ERROR(control_.Failover(force, may_lose, kStepTimeout));
     RETURN_IF_ERROR(WaitUntil("the failover", leads, kFailoverTimeout));
   }
   if (was_removed) return absl::AbortedError("the node is no member of the cluster any more");

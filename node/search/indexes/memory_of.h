@@ -20,6 +20,7 @@ inline size_t MemoryOf(const std::string& text) {
 // Includes the memory of the items only if they are strings.
 template <typename Item>
 size_t MemoryOf(const std::vector<Item>& items) {
+  // NOLINTNEXTLINE(bugprone-sizeof-expression): the items may be pointers.
   size_t bytes = RoundToSizeClass(items.capacity() * sizeof(Item));
   if constexpr (std::is_same_v<Item, std::string>) {
     for (const std::string& text : items) bytes += MemoryOf(text);
