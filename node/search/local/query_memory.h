@@ -50,7 +50,7 @@ class QueryMemory {
   explicit QueryMemory(const Config& config) : config_(config) {}
 
   uint64_t limit() const;
-  // Of all accounts. It exceeds the limit until the revoked ones have ended.
+  // The sum of all accounts. It may exceed the limit until the revoked ones have ended.
   uint64_t bytes() const { return bytes_; }
   uint64_t revocations() const { return revocations_; }
   absl::Status Error() const;
