@@ -86,9 +86,15 @@ absl::StatusOr<Contents> ReadContents(Repository& repository, bool with_discarde
   absl::StatusOr<std::vector<FullBackup>> fulls = ListFullBackups(repository);
   auto shards = fulls.ok() ? repository.List(kShardsFolder) : fulls.status();
   if (!shards.ok()) return shards.status();
-  Contents contents{.fulls = *std::move(fulls)};
-  for (FullBackup& full : contents.fulls) {
+  Contents contents;
+  for (FullBackup& full : *fulls) {
     RETURN_IF_ERROR(ReadFullManifest(repository, &full));
+    if (!full.manifest.has_value() && full.fault.ok()) {
+      // With Object Lock, MinIO still lists a folder whose objects are all deleted.
+      ASSIGN_OR_RETURN(const auto objects, repository.List(full.folder));
+      if (objects.empty()) continue;
+    }
+    contents.fulls.push_back(std::move(full));
   }
   std::erase_if(*shards, [](const std::string& name) { return !IsShardName(name); });
   std::vector<absl::StatusOr<ShardLog>> logs(shards->size());

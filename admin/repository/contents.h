@@ -30,7 +30,7 @@ struct Contents {
   std::vector<absl::Status> Faults() const;
   std::vector<absl::Status> LogFaults() const;  // Only those of the continuous backup.
 
-  std::vector<FullBackup> fulls;  // The oldest first.
+  std::vector<FullBackup> fulls;  // The oldest first. Each has at least one object.
   std::vector<ShardLog> logs;
   std::vector<TimeRange> ranges;  // The restorable moments of `logs`.
 };

@@ -34,6 +34,7 @@ class MemoryClient final : public ObjectStore {
          one != store_.objects.end() && one->first.starts_with(prefix); ++one) {
       const std::string_view rest = std::string_view(one->first).substr(prefix.size());
       const std::string_view name = rest.substr(0, rest.find('/'));
+      if (name.empty()) continue;
       if (names.empty() || names.back() != name) names.emplace_back(name);
     }
     store_.requests += names.size() / 1000;

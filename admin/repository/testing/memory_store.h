@@ -18,6 +18,7 @@ struct MemoryStore {
   // The repository borrows this store. See Repository::Open for `new_id`.
   absl::StatusOr<Repository> Open(const std::string& new_id = "");
 
+  // As in S3, a name that ends with a slash makes a folder appear, and is no object in it.
   std::map<std::string, std::string> objects;
   // Decides whether a request fails. A write asks again after it has taken effect.
   std::function<bool()> fails = [] { return false; };
