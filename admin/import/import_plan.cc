@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "admin/import/compare.h"
 #include "admin/import/destination_capacity.h"
+#include "admin/import/index_copy.h"
 #include "admin/import/library_copy.h"
 #include "admin/import/side_checks.h"
 #include "admin/resp/backup_calls.h"
@@ -81,23 +82,55 @@ void SpreadOverSlots(const SampledDatabase& database, const slots::SlotSet& slot
   }
 }
 
-// Estimates what the source adds to the destination, from its INFO and some random keys. It takes
-// all slots of one primary as equally large. What a server denies makes the estimate lower.
+// The mean bytes of a key in the copied search indexes, by database. `infos` has the INFO of each
+// part. MEMORY USAGE omits these bytes, and the server's total in INFO includes them.
+std::map<int, double> MeasureIndexes(const CopySide& source, const std::vector<InfoFields>& infos,
+                                     const std::set<int>& databases) {
+  std::map<int, double> bytes_per_key;
+  for (const int number : databases) {
+    uint64_t keys = 0;
+    const HostPort* server = nullptr;
+    for (size_t i = 0; i < infos.size(); ++i) {
+      const CopySide::Part& part = source.parts()[i];
+      // The sizes in the FT.INFO of other servers are partial, so only their totals count.
+      if (part.whole_database.value_or(number) != number || !infos[i].contains("slotmesh_version"))
+        continue;
+      keys += KeysOfInfo(infos[i], number).keys;
+      server = &part.server;
+    }
+    if (keys == 0) continue;
+    bytes_per_key[number] = static_cast<double>(ReadIndexBytes(source.open(), *server, number)) /
+                            static_cast<double>(keys);
+  }
+  return bytes_per_key;
+}
+
+// Estimates what the source adds to the destination, from its INFO, its FT.INFO and some random
+// keys. It takes all slots of one primary as equally large. What a server denies makes the estimate
+// lower.
 void MeasureSource(const ImportOptions& options, const CopySide& source,
                    const std::set<int>& databases, DestinationCapacity* capacity) {
   // Then the server's memory also holds keys that are not copied.
   const bool shares_server =
       source.kind() == CopySide::Kind::kWholeDatabases || OmitsWholeDatabases(source);
   ClusterWriter writer(options.destination);
-  for (const CopySide::Part& part : source.parts()) {
-    const InfoFields info =
-        InfoOrEmpty(source.open(), part.server, part.whole_database.value_or(0));
+  std::vector<InfoFields> infos;
+  for (const CopySide::Part& part : source.parts())
+    infos.push_back(InfoOrEmpty(source.open(), part.server, part.whole_database.value_or(0)));
+  std::map<int, double> index_bytes_per_key;
+  if (!options.without_indexes && !options.exports)
+    index_bytes_per_key = MeasureIndexes(source, infos, databases);
+  for (size_t i = 0; i < infos.size(); ++i) {
+    const CopySide::Part& part = source.parts()[i];
+    const InfoFields& info = infos[i];
     std::vector<SampledDatabase> samples;
     uint64_t sampled_bytes = 0;
     for (const int number : databases) {
       SampledDatabase database{number, KeysOfInfo(info, number)};
       if (database.pool.keys == 0 || part.whole_database.value_or(number) != number) continue;
       SampleDatabase(options, part.server, writer, &database);
+      database.pool.bytes += static_cast<uint64_t>(index_bytes_per_key[number] *
+                                                   static_cast<double>(database.pool.keys));
       sampled_bytes += database.pool.bytes;
       samples.push_back(std::move(database));
     }

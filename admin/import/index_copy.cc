@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -32,6 +33,21 @@ absl::StatusOr<std::vector<std::string>> ReadDefinition(RespClient& client,
                                                         const std::string& name) {
   ASSIGN_OR_RETURN(const node::ReplyValue info, AskAboutIndex(client, {"FT.INFO", name}));
   return DefinitionOfInfo(name, info);
+}
+
+// Visits the name and the FT.INFO of each index in `database`, up to the first error.
+absl::Status VisitIndexInfos(
+    const OpenConnection& open, const HostPort& server, int database,
+    absl::FunctionRef<void(const std::string&, const node::ReplyValue&)> visit) {
+  ASSIGN_OR_RETURN(RespClient client, open(server));
+  if (database != 0)
+    RETURN_IF_ERROR(AskAboutIndex(client, {"SELECT", absl::StrCat(database)}).status());
+  ASSIGN_OR_RETURN(const node::ReplyValue list, AskAboutIndex(client, {"FT._LIST"}));
+  for (const node::ReplyValue& name : list.elements) {
+    ASSIGN_OR_RETURN(const node::ReplyValue info, AskAboutIndex(client, {"FT.INFO", name.text}));
+    visit(name.text, info);
+  }
+  return absl::OkStatus();
 }
 
 // An import copies the indexes twice, and must not repeat its sentences.
@@ -149,6 +165,26 @@ std::vector<node::StoredIndex> ReadIndexes(const CopySide& source, IndexReport* 
         &report->warnings);
   }
   return indexes;
+}
+
+std::vector<node::IndexRecord> ReadIndexesOf(const OpenConnection& open, const HostPort& server,
+                                             int database) {
+  std::vector<node::IndexRecord> records;
+  const auto add = [&](const std::string& name, const node::ReplyValue& info) {
+    if (auto words = DefinitionOfInfo(name, info); words.ok())
+      records.push_back({*std::move(words)});
+  };
+  VisitIndexInfos(open, server, database, add).IgnoreError();
+  return records;
+}
+
+uint64_t ReadIndexBytes(const OpenConnection& open, const HostPort& server, int database) {
+  uint64_t bytes = 0;
+  const auto add = [&](const std::string& /*name*/, const node::ReplyValue& info) {
+    bytes += BytesOfInfo(info);
+  };
+  VisitIndexInfos(open, server, database, add).IgnoreError();
+  return bytes;
 }
 
 std::string DescribeIndex(const node::StoredIndex& index,

@@ -5,6 +5,7 @@
 #ifndef SLOTMESH_ADMIN_IMPORT_INDEX_COPY_H_
 #define SLOTMESH_ADMIN_IMPORT_INDEX_COPY_H_
 
+#include <cstdint>
 #include <set>
 #include <string>
 #include <vector>
@@ -24,6 +25,12 @@ struct IndexReport {
 // Returns the indexes that FT._LIST and FT.INFO show, which omit aliases. Once the source has
 // listed them, the report's failures are those that built-in search cannot have.
 std::vector<node::StoredIndex> ReadIndexes(const CopySide& source, IndexReport* report);
+
+// These two serve estimates, so they leave out what the server does not tell. The first returns the
+// definitions in one database. The second returns their bytes on all shards of a slotmesh server.
+std::vector<node::IndexRecord> ReadIndexesOf(const OpenConnection& open, const HostPort& server,
+                                             int database);
+uint64_t ReadIndexBytes(const OpenConnection& open, const HostPort& server, int database);
 
 struct IndexCopyOptions {
   bool replace = false;  // Drops a different index of the same name, but not its documents.

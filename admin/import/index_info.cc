@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "node/search/parser/definition_words.h"
 #include "slots/base/status_macros.h"
@@ -141,6 +142,15 @@ absl::StatusOr<InfoWords> DefinitionOfInfo(const std::string& name, const node::
   const std::vector<std::string_view> views(words.begin(), words.end());
   ASSIGN_OR_RETURN(const node::search::Definition parsed, node::search::ParseDefinition(views));
   return node::search::DefinitionWords(parsed);
+}
+
+uint64_t BytesOfInfo(const node::ReplyValue& info) {
+  constexpr double kMebibytesMax = 1 << 30;
+  const node::ReplyValue* const size = FindInInfo(info, "total_index_memory_sz_mb");
+  double mebibytes = 0;
+  if (size == nullptr || !absl::SimpleAtod(TextOfInfo(*size), &mebibytes)) return 0;
+  return mebibytes > 0 && mebibytes < kMebibytesMax ? static_cast<uint64_t>(mebibytes * (1 << 20))
+                                                    : 0;
 }
 
 }  // namespace slotmesh::admin

@@ -3,6 +3,7 @@
 #ifndef SLOTMESH_ADMIN_IMPORT_INDEX_INFO_H_
 #define SLOTMESH_ADMIN_IMPORT_INDEX_INFO_H_
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,9 @@ namespace slotmesh::admin {
 // Returns the words in their stored form. An error names what built-in search does not support.
 absl::StatusOr<std::vector<std::string>> DefinitionOfInfo(const std::string& name,
                                                           const node::ReplyValue& info);
+
+// The memory of the index. 0 if the reply has no plausible size.
+uint64_t BytesOfInfo(const node::ReplyValue& info);
 
 }  // namespace slotmesh::admin
 

@@ -90,6 +90,12 @@ std::vector<std::string> ConnectedTarget::AwaitReplicas(const std::set<int>& dat
   return {};
 }
 
+std::vector<node::IndexRecord> ConnectedTarget::IndexesOf(int database,
+                                                          const slots::DatabaseName* whole) {
+  return whole == nullptr ? ReadIndexesOf(env_.cluster.open, member(), database)
+                          : ReadIndexesOf(EnvironmentOf(*whole).open, member(), 0);
+}
+
 void ConnectedTarget::CreateIndex(const node::StoredIndex& index, const slots::DatabaseName* whole,
                                   IndexCopyOptions options, IndexReport* report) {
   if (whole == nullptr) {

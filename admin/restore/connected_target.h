@@ -45,6 +45,7 @@ class ConnectedTarget final : public RestoreTarget {
   absl::Status LoadSharedLibraries(const LibraryTexts& libraries, bool replace) override {
     return LibraryCopy(env_.cluster, replace).Sync(libraries);
   }
+  std::vector<node::IndexRecord> IndexesOf(int database, const slots::DatabaseName* whole) override;
   void CreateIndex(const node::StoredIndex& index, const slots::DatabaseName* whole,
                    IndexCopyOptions options, IndexReport* report) override;
   absl::StatusOr<std::vector<HostPort>> Primaries() override { return port_.writer().Primaries(); }

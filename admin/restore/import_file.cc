@@ -7,6 +7,7 @@
 #include "admin/import/evictions.h"
 #include "admin/import/library_copy.h"
 #include "admin/import/side_checks.h"
+#include "admin/restore/index_estimate.h"
 #include "admin/restore/key_batches.h"
 #include "admin/restore/rdb_source.h"
 #include "admin/session/advice.h"
@@ -14,6 +15,23 @@
 #include "slots/hash_slot.h"
 
 namespace slotmesh::admin {
+namespace {
+
+// Covers the cluster's own indexes and those in `head`. Asks once for each database.
+IndexedBytes MeasureInIndexes(int database, const node::Entry& entry,
+                              const ClusterWriter::Environment& cluster, const RdbNotes& head,
+                              IndexEstimate& estimate) {
+  if (!estimate.HasDatabase(database)) {
+    std::vector<node::IndexRecord> copied;
+    for (const node::StoredIndex& index : head.indexes) {
+      if (index.database == database) copied.push_back(index.record);
+    }
+    estimate.AddDatabase(database, ReadIndexesOf(cluster.open, cluster.member, database), copied);
+  }
+  return estimate.Measure(database, entry);
+}
+
+}  // namespace
 
 absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
                                         const ClusterWriter::Environment& cluster,
@@ -33,6 +51,8 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
   DestinationCapacity capacity(cluster);
   KeyBatches lookups(sink, WriteAction::kLookUp, 0, go_on);
   const bool forecasts = options.dry_run || !options.accepted.Has(Loss::kEvictions);
+  IndexEstimate indexes(options.replace);
+  ASSIGN_OR_RETURN(const RdbNotes head, options.without_indexes ? RdbNotes() : file->ReadHead());
   const absl::StatusOr<RdbNotes> notes = file->Read([&](int database, const node::Entry& entry) {
     const bool expired = entry.IsExpired(now_ms);
     ++(expired ? counts.expired : counts.copied);
@@ -42,9 +62,11 @@ absl::StatusOr<ImportedFile> ImportFile(const std::string& path,
     const slots::Slot slot = slots::HashSlot(entry.key());
     Arrival* const arrival = forecasts ? capacity.ArrivalAt(database, slot) : nullptr;
     if (arrival == nullptr) return absl::OkStatus();
-    arrival->Add(PoolOfEntry(entry));
+    const IndexedBytes indexed = MeasureInIndexes(database, entry, cluster, head, indexes);
+    arrival->Add(PoolOfEntry(entry, indexed.all));
     // A key that replaces another one needs less new memory.
-    return options.replace ? lookups.LookUp(database, entry, slot, arrival) : absl::OkStatus();
+    return options.replace ? lookups.LookUp(database, entry, slot, arrival, indexed.in_existing)
+                           : absl::OkStatus();
   });
   RETURN_IF_ERROR(notes.status());
 

@@ -54,8 +54,8 @@ absl::Status WriterSink::CheckValueSize(int database, const node::Entry& entry) 
   return writer_.CheckLarge(state, EncodedValue::OfPayload(payload));
 }
 
-KeyPool PoolOfEntry(const node::Entry& entry) {
-  return {1, entry.has_expiry() ? 1U : 0U, entry.MemoryUsage(0) + kTableBytesPerKey};
+KeyPool PoolOfEntry(const node::Entry& entry, uint64_t index_bytes) {
+  return {1, entry.has_expiry() ? 1U : 0U, entry.MemoryUsage(0) + kTableBytesPerKey + index_bytes};
 }
 
 absl::Status KeyBatches::Add(int database, const node::Entry& entry,
@@ -81,9 +81,11 @@ absl::Status KeyBatches::Add(int database, const node::Entry& entry,
 }
 
 absl::Status KeyBatches::LookUp(int database, const node::Entry& entry,
-                                std::optional<slots::Slot> hash_slot, Arrival* arrival) {
+                                std::optional<slots::Slot> hash_slot, Arrival* arrival,
+                                uint64_t index_bytes) {
   RETURN_IF_ERROR(Add(database, entry, hash_slot));
-  if (arrival != nullptr) measured_[std::string(entry.key())] = {arrival, PoolOfEntry(entry).bytes};
+  if (arrival != nullptr)
+    measured_[std::string(entry.key())] = {arrival, PoolOfEntry(entry, index_bytes).bytes};
   return absl::OkStatus();
 }
 

@@ -55,8 +55,8 @@ class WriterSink final : public KeySink {
   ClusterWriter writer_;
 };
 
-// The entry as a pool of one key.
-KeyPool PoolOfEntry(const node::Entry& entry);
+// The entry as a pool of one key, which also takes `index_bytes` in search indexes.
+KeyPool PoolOfEntry(const node::Entry& entry, uint64_t index_bytes);
 
 class KeyBatches {
  public:
@@ -79,10 +79,10 @@ class KeyBatches {
   absl::Status Add(int database, const node::Entry& entry,
                    std::optional<slots::Slot> hash_slot = std::nullopt);
   absl::Status Flush();  // Returns when the cluster has all keys so far.
-  // As Add. If the key turns out to exist, adds the entry's size to the replaced bytes of
-  // `arrival`, which may be null. REQUIRES: the action is kLookUp.
+  // As Add. If the key turns out to exist, adds the entry's size and `index_bytes` to the replaced
+  // bytes of `arrival`, which may be null. REQUIRES: the action is kLookUp.
   absl::Status LookUp(int database, const node::Entry& entry, std::optional<slots::Slot> hash_slot,
-                      Arrival* arrival);
+                      Arrival* arrival, uint64_t index_bytes);
   // Hands the next keys to `sink`, which it borrows instead. Flushes if that is another one.
   absl::Status SwitchTo(KeySink& sink);
 

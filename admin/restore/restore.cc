@@ -11,6 +11,7 @@
 #include "admin/import/destination_capacity.h"
 #include "admin/import/index_copy.h"
 #include "admin/resp/cause.h"
+#include "admin/restore/index_estimate.h"
 #include "admin/restore/opaque_modules.h"
 #include "admin/restore/restore_config.h"
 #include "admin/restore/restore_modules.h"
@@ -61,6 +62,8 @@ class Restorer {
   // As DestinationCapacity::ArrivalAt(). Also null if the restore needs no forecast.
   Arrival* ArrivalOf(const SavedKeys::Key& key);
   Arrival* ArrivalOfDatabase(slots::WholeDatabase saved, const Layout& layout);
+  // Covers the target's own indexes and the restored ones. Asks once for each database.
+  IndexedBytes MeasureInIndexes(const SavedKeys::Key& key);
 
   absl::Status ChooseKindOfDatabase();
   absl::Status CheckValue(const SavedKeys::Key& key, const Place& place);
@@ -86,6 +89,8 @@ class Restorer {
   std::map<int, bool> has_keys_;
   DestinationCapacity capacity_ = target_.ReadCapacity();
   std::map<const slots::WholeDatabase*, Arrival*> whole_arrivals_;
+  const std::vector<SavedKeys::Index> indexes_ = keys_.ChosenIndexes();
+  IndexEstimate index_estimate_{options_.replace};  // It numbers the databases as has_keys_ does.
   std::set<std::string> module_types_;
 
   // The plan, which Check() makes for Write().
@@ -148,6 +153,25 @@ Arrival* Restorer::ArrivalOfDatabase(slots::WholeDatabase saved, const Layout& l
     owner = layout.shards.front().primary;
   }
   return capacity_.ArrivalAt(saved, owner);
+}
+
+IndexedBytes Restorer::MeasureInIndexes(const SavedKeys::Key& key) {
+  const int database = key.whole != nullptr ? key.whole->slot : key.database;
+  if (!index_estimate_.HasDatabase(database)) {
+    std::vector<node::IndexRecord> restored;
+    for (const auto& [index, whole] : indexes_) {
+      if ((whole != nullptr ? whole->slot : index.database) == database)
+        restored.push_back(index.record);
+    }
+    std::vector<node::IndexRecord> existing;
+    if (key.whole == nullptr || !target_.takes_whole_databases()) {
+      existing = target_.IndexesOf(key.database, nullptr);
+    } else if (target_.HasDatabase(key.whole->name)) {
+      existing = target_.IndexesOf(0, &key.whole->name);
+    }
+    index_estimate_.AddDatabase(database, existing, restored);
+  }
+  return index_estimate_.Measure(database, key.entry);
 }
 
 // --- The first pass. ---
@@ -223,11 +247,13 @@ absl::Status Restorer::CheckKeys(KeyBatches::OnProgress go_on) {
     RETURN_IF_ERROR(lookups.SwitchTo(place->sink));
     ASSIGN_OR_RETURN(const bool may_exist, MayExist(key, *place));
     Arrival* const arrival = ArrivalOf(key);
-    if (arrival != nullptr) arrival->Add(PoolOfEntry(key.entry));
+    const IndexedBytes indexed = arrival != nullptr ? MeasureInIndexes(key) : IndexedBytes();
+    if (arrival != nullptr) arrival->Add(PoolOfEntry(key.entry, indexed.all));
     // A look-up costs a request. Only the refusal below, a dry run's count and the forecast use it.
     const bool needs_answer = !options_.replace || options_.dry_run || arrival != nullptr;
     if (may_exist && needs_answer)
-      return lookups.LookUp(place->database, key.entry, key.hash_slot, arrival);
+      return lookups.LookUp(place->database, key.entry, key.hash_slot, arrival,
+                            indexed.in_existing);
     // Without look-ups no batch fills, so this flush is what notices an interruption.
     return report_.restored % KeyBatches::kKeysMax == 0 ? lookups.Flush() : absl::OkStatus();
   }));
@@ -359,7 +385,7 @@ void Restorer::CreateIndexes() {
   const IndexCopyOptions options{
       .replace = options_.replace, .dry_run = options_.dry_run, .may_keep = true};
   IndexReport indexes;
-  for (const auto& [index, whole] : keys_.ChosenIndexes()) {
+  for (const auto& [index, whole] : indexes_) {
     if (whole == nullptr || !target_.takes_whole_databases()) {
       if (IsOnPort(whole)) target_.CreateIndex(index, nullptr, options, &indexes);
     } else if (options.dry_run && !target_.HasDatabase(whole->name)) {

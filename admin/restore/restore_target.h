@@ -81,6 +81,9 @@ class RestoreTarget {
   // As LibraryCopy::Check() without `replace`, and LibraryCopy::Sync().
   virtual absl::Status CheckSharedLibraries(const LibraryTexts& libraries) = 0;
   virtual absl::Status LoadSharedLibraries(const LibraryTexts& libraries, bool replace) = 0;
+  // As ReadIndexesOf(). With `whole`, it reads that database instead of a numbered one.
+  virtual std::vector<node::IndexRecord> IndexesOf(int database,
+                                                   const slots::DatabaseName* whole) = 0;
   // As CopyIndex(). With `whole`, the index goes to that database instead of a numbered one.
   virtual void CreateIndex(const node::StoredIndex& index, const slots::DatabaseName* whole,
                            IndexCopyOptions options, IndexReport* report) = 0;

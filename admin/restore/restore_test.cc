@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "admin/restore/testing/fake_target.h"
 #include "admin/session/advice.h"
 #include "gmock/gmock.h"
@@ -84,6 +85,16 @@ class RdbText {
     Writer().Type(node::RdbType::kString);
     Writer().String(key);
     Writer().String(value);
+    return *this;
+  }
+  RdbText& Hashes(size_t count, const std::string& field, const std::string& value) {
+    for (size_t i = 0; i < count; ++i) {
+      Writer().Type(node::RdbType::kHash);
+      Writer().String(absl::StrCat("key", i));
+      Writer().Length(1);
+      Writer().String(field);
+      Writer().String(value);
+    }
     return *this;
   }
   RdbText& Keys(size_t count) {
@@ -264,6 +275,20 @@ TEST_F(RestoreTest, AnExistingDatabaseIsJudgedByItsOwnLimit) {
   target_.databases = {{slots::kSlotCount, {"", 0}}};
   EXPECT_EQ(Succeed().new_databases, 0U);
   EXPECT_THAT(target_.changes, ElementsAre("keys /0"));
+}
+
+TEST_F(RestoreTest, TheForecastCountsRestoredIndexesAndThoseOfTheTarget) {
+  // The keys take about 110 KB, and their index about 190 KB.
+  const slots::DatabaseLimit limit{150'000, "allkeys-lru"};
+  RdbText text = RdbText().WholeDatabase({"", 0}, limit).Index(kWholeSlot, "words");
+  AddFile(text.Select(kWholeSlot).Hashes(100, "a", absl::StrJoin(std::vector(450, 7), ",")));
+  EXPECT_THAT(Refusal(), HasSubstr("To keep the keys, allow more memory"));
+  options_.choice.patterns = {"key*"};  // This leaves out the saved index.
+  options_.dry_run = true;
+  EXPECT_THAT(Succeed().warnings, IsEmpty());
+  target_.databases = {{slots::kSlotCount, {"", 0}, limit}};
+  target_.indexes = {{{"own", "SCHEMA", "a", "TEXT"}}};
+  EXPECT_THAT(Refusal(), HasSubstr("To keep the keys, allow more memory"));
 }
 
 // --- The order of the steps, and failures between them. ---

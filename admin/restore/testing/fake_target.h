@@ -30,6 +30,7 @@ class FakeTarget final : public RestoreTarget, private AdminClient {
   std::map<std::string, Texts> keys;  // By database.
   int64_t last_deadline_ms = 0;       // Of the last written key.
   LibraryTexts libraries;
+  std::vector<node::IndexRecord> indexes;  // Each database has them before the restore.
   Texts users = {{"default", "on nopass ~* +@all"}};
   Texts settings;
   std::set<std::string> module_types;
@@ -55,6 +56,10 @@ class FakeTarget final : public RestoreTarget, private AdminClient {
   }
   absl::Status CheckSharedLibraries(const LibraryTexts& wanted) override;
   absl::Status LoadSharedLibraries(const LibraryTexts& wanted, bool replace) override;
+  std::vector<node::IndexRecord> IndexesOf(int /*database*/,
+                                           const slots::DatabaseName* /*whole*/) override {
+    return indexes;
+  }
   void CreateIndex(const node::StoredIndex& index, const slots::DatabaseName* whole,
                    IndexCopyOptions options, IndexReport* report) override;
   absl::StatusOr<std::vector<HostPort>> Primaries() override {
