@@ -121,8 +121,7 @@ void AdviseReturnOfCopy(const ClusterView& view, const ShardInfo& shard, Finding
   if (view.has_seen_removal) {
     finding->safe_step +=
         " If a replica of this shard was removed lately, run slotmesh check on it to see whether "
-        "it "
-        "retains its copy.";
+        "it retains its copy. slotmesh events lists the removed members.";
   }
   const slots::NodeInfo* const keeper = FindRetainedCopy(view, shard);
   if (keeper == nullptr) return;

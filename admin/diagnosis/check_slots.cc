@@ -34,14 +34,16 @@ void CheckCoverage(const ClusterView& view, Findings* out) {
     finding.cause = StrCat("this node was removed from its cluster, and retains its copy of ",
                            Counted(KeysOf(view, view.myself), "key"),
                            ", because no member of its shard has confirmed another");
-    finding.consequence = "It may be the last copy, and nobody serves it.";
+    finding.consequence = "It may be the last copy, or a stale one. Nobody serves it.";
+    // This node cannot know what its former cluster has written since, so no step overwrites a key.
     finding.advice = StrCat(
-        "If the shard serves with all its keys, FLUSHALL removes this copy. Otherwise let this "
-        "node serve the copy, give up the shard in its cluster, and run slotmesh import ",
-        ShellWord(Address(view, view.myself)),
-        " --once --replace there. The import overwrites what clients have written to those keys "
-        "since then. Whole databases need a second import, between single ports. To serve the "
-        "copy");
+        "First start the shard's other members. If the shard then serves with all its data, "
+        "FLUSHALL removes this copy. If keys are lost for good, let this node serve the copy, and "
+        "run ",
+        Slotmesh(view, "backup now --to FOLDER"),
+        ". In the former cluster, give up the shard if it is still down, and run slotmesh restore "
+        "FOLDER --match '*' --keep-existing --node MEMBER. That overwrites no key, but brings back "
+        "those that clients have deleted since. To serve the copy");
     finding.command =
         Call(view, view.myself, StrCat("CLUSTER ADDSLOTSRANGE 0 ", slots::kSlotCount - 1));
   } else if (view.map->assigned_slots() == 0) {

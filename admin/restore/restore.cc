@@ -39,8 +39,8 @@ class Restorer {
   absl::Status Check(KeyBatches::OnProgress go_on);
   // REQUIRES: Check() has succeeded.
   absl::Status Write(KeyBatches::OnProgress go_on);
-  // Write() calls it. In a dry run, it only reports.
-  void CreateIndexes();
+  // Takes the place of Write(), and only completes the report.
+  void FinishDryRun();
 
   const RestoreReport& report() const { return report_; }
 
@@ -72,6 +72,7 @@ class Restorer {
   void PlanDatabasesAndLibraries();
   absl::Status PlanUsersAndSettings();
 
+  void CreateIndexes();  // In a dry run, it only reports.
   absl::Status WriteKeys(KeyBatches::OnProgress go_on);
   absl::Status WriteUsersAndSettings();
   void WarnOfEvictions(const std::map<std::string, uint64_t>& before);
@@ -260,7 +261,7 @@ absl::Status Restorer::CheckKeys(KeyBatches::OnProgress go_on) {
   RETURN_IF_ERROR(lookups.Flush());
   report_.expired = keys_.expired();
   report_.existing = lookups.existing();
-  if (options_.replace || report_.existing == 0) return absl::OkStatus();
+  if (options_.replace || options_.keep_existing || report_.existing == 0) return absl::OkStatus();
   // A user who means one database must not be advised to overwrite both of that number.
   const bool is_ambiguous = options_.choice.database.has_value() && has_ordinary && has_whole;
   return RefuseRestore(
@@ -270,7 +271,7 @@ absl::Status Restorer::CheckKeys(KeyBatches::OnProgress go_on) {
       is_ambiguous
           ? "--database selects both a whole database and the keys of all hash slots. Add --only "
             "whole or --only ordinary. With --replace alone, both are overwritten."
-          : "Add --replace to overwrite them, or choose other keys with --match.");
+          : "Add --replace to overwrite them, or --keep-existing to restore only the others.");
 }
 
 absl::Status Restorer::CheckEvictions() {
@@ -347,8 +348,13 @@ absl::Status Restorer::Write(KeyBatches::OnProgress go_on) {
   return capacity_.CheckOutcome(report_.restored, options_.accept_data_loss ? 0 : evicted_);
 }
 
+void Restorer::FinishDryRun() {
+  CreateIndexes();
+  if (options_.keep_existing) report_.restored -= report_.existing;
+}
+
 absl::Status Restorer::WriteKeys(KeyBatches::OnProgress go_on) {
-  // kAdd leaves alone a key that a client has created since the first pass.
+  // kAdd also leaves alone a key that a client has created since the first pass.
   KeyBatches batches(target_.port(), options_.replace ? WriteAction::kReplace : WriteAction::kAdd,
                      report_.restored, go_on);
   batches.set_sends_text();
@@ -423,7 +429,7 @@ absl::StatusOr<RestoreReport> Restore(const SavedData& data, const RestoreOption
   Restorer restorer(keys, data.record, options, target);
   RETURN_IF_ERROR(restorer.Check(go_on));
   if (options.dry_run) {
-    restorer.CreateIndexes();
+    restorer.FinishDryRun();
   } else {
     RETURN_IF_ERROR(restorer.Write(go_on));
   }

@@ -20,7 +20,9 @@ namespace slotmesh::admin {
 
 struct RestoreOptions {
   KeyChoice choice;
+  // Without one of these two, an existing key refuses the restore.
   bool replace = false;
+  bool keep_existing = false;
   bool accept_data_loss = false;  // Allows evictions.
   bool dry_run = false;
   bool without_config = false;  // Leaves out users and settings.
@@ -33,7 +35,7 @@ struct RestoreReport {
   uint64_t restored = 0;
   uint64_t expired = 0;
   // With `replace`, a dry run counts the restored keys that exist. Without it, these are the keys
-  // that clients created during the restore, and that it has left alone.
+  // that the restore has left alone. Unless `keep_existing` is set, clients created them meanwhile.
   uint64_t existing = 0;
   // They are in a kind of database that the target's port does not serve.
   uint64_t other_databases = 0;

@@ -204,6 +204,18 @@ TEST_F(RestoreTest, AnExistingKeyRefusesAllKeysUnlessTheyMayBeReplaced) {
   EXPECT_EQ(target_.keys["0"]["other"], "own");
 }
 
+TEST_F(RestoreTest, KeepExistingRestoresOnlyTheMissingKeys) {
+  AddFile(RdbText().Key("lost").Key("rewritten"));
+  target_.keys["0"] = {{"rewritten", "newer"}};
+  options_.keep_existing = true;
+  for (const bool dry_run : {true, false}) {
+    options_.dry_run = dry_run;
+    const RestoreReport report = Succeed();
+    EXPECT_THAT((std::vector{report.restored, report.existing}), ElementsAre(1, 1));
+  }
+  EXPECT_THAT(target_.keys["0"], ElementsAre(Pair("lost", "saved"), Pair("rewritten", "newer")));
+}
+
 TEST_F(RestoreTest, ANumberThatNamesTwoDatabasesIsAdvisedToChooseOne) {
   AddFile(RdbText().WholeDatabase({"", 0}).Key("a").Select(kWholeSlot).Key("b"));
   target_.keys["0"] = {{"a", "own"}};

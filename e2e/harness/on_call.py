@@ -4,6 +4,7 @@ import base64
 import json
 import os
 import pty
+import re
 import shlex
 import subprocess
 import urllib.error
@@ -54,6 +55,13 @@ def await_reported_keys(observer: Node, member: Node, count: int) -> None:
     """
     wait_until(lambda: shown_member(observer, member).get("keys") == count, _SECONDS,
                f"{observer} knows that {member} has {count} keys")
+
+
+def commands_to_bring_back(finding: Finding, folder: str, member: Node) -> list[str]:
+    """The commands in the advice of a removed node, with their placeholders filled in."""
+    commands = re.findall(r"slotmesh .*? --node \S+(?=\. )", finding["advice"])
+    return [one.replace("FOLDER", shlex.quote(folder)).replace("MEMBER", member.address)
+            for one in commands]
 
 
 class Operator:

@@ -1,9 +1,10 @@
 """An operator who follows `slotmesh check` step by step, always with the safe step first."""
 
 import collections
+import os
 import time
 
-from harness.on_call import Finding
+from harness.on_call import Finding, commands_to_bring_back
 from harness.waits import PATIENCE
 from operator_search.site import NODE_TIMEOUT_MS, Site
 
@@ -29,8 +30,9 @@ class Recovery:
             findings = [] if node.port in site.members() else site.operator.findings(node)
             if findings and findings[0]["state"] == "copy-retained" and self._lacks_keys():
                 self._type(findings[0]["command"])
-                self._type(f"slotmesh import {node.address} --once --replace "
-                           f"--node {site.other.address}")
+                folder = os.path.join(site.folder, f"retained-{node.port}")
+                for command in commands_to_bring_back(findings[0], folder, site.other):
+                    self._type(command)
 
     def served_keys(self) -> set[bytes]:
         site = self._site

@@ -1,14 +1,16 @@
 """No command of an operator destroys a shard's best copy without consent (SAFETY 61 and 62)."""
 
 import functools
+import os
 import subprocess
 import threading
 
 from harness.cluster import Cluster
+from harness.on_call import commands_to_bring_back
 from harness.outages import PERSISTENT, OutageTest
 from harness.process import attempt, check_exit
 from harness.resp import RespError
-from harness.slots import hash_slot
+from harness.slots import SLOT_COUNT, hash_slot
 from harness.suite import slotmesh_only
 from harness.waits import PATIENCE, node_timeout, wait_until
 
@@ -69,12 +71,39 @@ class RetainedCopyTest(CopiesTest):
         dead = self.operator.await_state(self.other, "shard-down", command=True)
         self.assertIn("retains its copy", dead["safe_step"])
         kept = self.operator.await_state(self.replica, "copy-retained", first=True, command=True)
+        self.assertIn("slotmesh events", dead["safe_step"])
+        self.assertIn(f"{self.replica.address} left", self.succeed("events"))
         self.operator.type_command(kept["command"])
         self.operator.type_command(dead["command"])
-        self.assertIn(f"import {self.replica.address} --once --replace", kept["advice"])
-        self.succeed("import", self.replica.address, "--once", "--replace")
+
+        key = self.key_of(self.primary)
+        self.cluster.wait_healthy(nodes=[self.other, self.third])
+        owner = self.cluster.node_of(self.cluster.owners(self.other)[hash_slot(key)])
+        wait_until(lambda: owner.call("SET", key, "newer"), SECONDS, "the key is written again")
+        self.bring_back(kept)
+        self.assertEqual(owner.call("SET", key, key, "GET"), b"newer")
         self.replica.kill()
         self.assert_healthy()
+
+    def test_the_advice_also_brings_back_a_whole_database(self):
+        self.begin(**SYNCED, **UNNOTICED)
+        self.succeed("database", "create", 0, "--on", self.primary.address)
+        with self.primary.connect() as connection:
+            connection.call("SERVERBACKUP", "SELECT", SLOT_COUNT)
+            connection.call("SET", "whole", "kept")
+        replica_id = self.replica.node_id()
+        self.primary.kill()
+        wait_until(lambda: self.other.call("CLUSTER", "FORGET", replica_id), SECONDS, "it leaves")
+        dead = self.operator.await_state(self.other, "shard-down", command=True)
+        kept = self.operator.await_state(self.replica, "copy-retained", first=True, command=True)
+        self.operator.type_command(kept["command"])
+        self.operator.type_command(dead["command"])
+        self.assertIn(f"Restored {self.keys + 1} keys", self.bring_back(kept))
+
+    def bring_back(self, finding):
+        folder = os.path.join(self.home, "retained")
+        commands = commands_to_bring_back(finding, folder, self.other)
+        return "".join(map(self.operator.type_command, commands))
 
     def test_a_removed_replica_drops_its_copy_once_the_primary_has_confirmed_its_own(self):
         self.begin(**UNNOTICED, **{"cluster-secret": "the-first-secret"})

@@ -94,10 +94,11 @@ void DescribeRestore(const RestoreReport& report, const RestoreOptions& options,
   out->json["restored"] = report.restored;
   absl::StrAppend(&out->text, options.dry_run ? "Would restore " : "Restored ",
                   Counted(report.restored, "key"), ".\n");
-  out->Count("existing", report.existing,
-             Counted(report.existing, "key") +
-                 (options.replace ? " would be replaced."
-                                  : " appeared meanwhile, and the restore left those alone."));
+  const std::string existing = Counted(report.existing, "key");
+  std::string fate = existing + " appeared meanwhile, and the restore left those alone.";
+  if (options.replace) fate = existing + " would be replaced.";
+  if (options.keep_existing) fate = "The destination keeps its own values of " + existing + ".";
+  out->Count("existing", report.existing, fate);
   DescribeExpired(report.expired, options, out);
   out->Count(
       "other_databases", report.other_databases,
@@ -297,6 +298,10 @@ std::vector<Subcommand> RestoreCommands() {
                  {{.name = "--replace",
                    .value = &restore.replace,
                    .help = "Overwrite the keys, function libraries, users and settings that exist"},
+                  {.name = "--keep-existing",
+                   .value = &restore.keep_existing,
+                   .help = "Restore only the keys that the destination lacks",
+                   .excludes = "--replace"},
                   {.name = "--dry-run",
                    .value = &restore.dry_run,
                    .help = "Say what would happen, and change nothing"},
