@@ -141,7 +141,10 @@ AofCommands::Step AofCommands::SkipNotes() {
     }
     std::string_view note = rest.substr(0, end);
     if (note.ends_with('\r')) note.remove_suffix(1);
-    if (note.starts_with(kSum) && !CheckSum(note, position_)) return Step::kDamaged;
+    if (note.starts_with(kSum)) {
+      has_passed_sum_ = true;
+      if (!CheckSum(note, position_)) return Step::kDamaged;
+    }
     ReadPosition(note);
     position_ += end + 1;
   }

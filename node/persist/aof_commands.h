@@ -64,6 +64,8 @@ class AofCommands {
   std::optional<uint64_t> replication_offset() const { return replication_offset_; }
   // The history of that offset. Empty if it is unknown, or if a command follows the offset note.
   std::string_view replication_id() const { return ends_with_offset_ ? replication_id_ : ""; }
+  // True once Next has passed a sum or an offset note, which only slotmesh writes.
+  bool has_passed_own_note() const { return has_passed_sum_ || replication_offset_; }
 
  private:
   void ReadPosition(std::string_view note);
@@ -82,6 +84,7 @@ class AofCommands {
   std::optional<uint64_t> replication_offset_;
   std::string_view replication_id_;
   bool ends_with_offset_ = false;
+  bool has_passed_sum_ = false;
 };
 
 }  // namespace slotmesh::node

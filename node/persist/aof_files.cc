@@ -152,6 +152,7 @@ absl::Status AofFiles::Begin() {
   const absl::Status written = goes_on ? absl::OkStatus() : folder_.Write(manifest_);
   if (!written.ok()) return written;
   log_.Use(*std::move(file));
+  if (loaded_.from_valkey) log_.SignNextWrite();
   log_.NoteOnDisk(env_.engine.journal.offset());
   RemoveHistory();
   return absl::OkStatus();

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <string_view>
@@ -19,6 +20,17 @@ namespace {
 absl::Status At(absl::StatusCode code, const std::string& path, size_t position,
                 std::string_view what) {
   return absl::Status(code, StrCat(path, ": ", what, " (at byte ", position, ")"));
+}
+
+bool IsFromValkey(const RdbLoaded& base) {
+  return std::ranges::any_of(base.aux, [](const auto& aux) { return aux.first == "valkey-ver"; });
+}
+
+bool ReachesOwnNote(AofCommands commands) {
+  std::vector<std::string_view> words;
+  while (!commands.has_passed_own_note() && commands.Next(&words) == AofCommands::Step::kCommand) {
+  }
+  return commands.has_passed_own_note();
 }
 
 }  // namespace
@@ -59,6 +71,31 @@ absl::Status AofLoader::Open() {
   return absl::OkStatus();
 }
 
+bool AofLoader::HasOwnNote() const {
+  // Only a restore feeds a pipe, with commands that slotmesh has recorded.
+  const auto is_pipe = [](const File& file) { return file.pipe != nullptr; };
+  if (std::ranges::any_of(files_, is_pipe) || ReachesOwnNote(*commands_)) return true;
+  return std::any_of(files_.begin() + next_ + 1, files_.end(), [](const File& file) {
+    return ReachesOwnNote(AofCommands(file.mapped->bytes(), 0));
+  });
+}
+
+absl::Status AofLoader::CheckDialect(const CommandSpec& row) {
+  // A loaded module, such as valkey-json, repeats its own commands correctly.
+  const bool is_built_in_json = IsExtensionRow(row) && Has(row.acl, Acl::kJson);
+  if (!loaded_.from_valkey || !is_built_in_json || !Has(row.flags, Flag::kWrite)) {
+    return absl::OkStatus();
+  }
+  if (HasOwnNote()) {
+    loaded_.from_valkey = false;
+    return absl::OkStatus();
+  }
+  return absl::InvalidArgumentError(StrCat(
+      "Valkey has logged '", row.name,
+      "' in this append only file, and its JSON writes can have other results in slotmesh. Stop "
+      "the writers and run BGREWRITEAOF on Valkey, or copy the data with 'slotmesh import'"));
+}
+
 absl::Status AofLoader::Run(absl::Span<const std::string_view> words) {
   if (absl::Status status = CheckSelect(engine_.keyspace, words); !status.ok()) return status;
   if (options_.slot_commands != nullptr) {
@@ -66,7 +103,8 @@ absl::Status AofLoader::Run(absl::Span<const std::string_view> words) {
     if (taken.ok() && *taken) ++loaded_.commands;
     if (!taken.ok() || *taken) return taken.status();
   }
-  if (engine_.registry.ResolveOriginal(words) == nullptr) {
+  const Command* const command = engine_.registry.ResolveOriginal(words);
+  if (command == nullptr) {
     // RediSearch logs the changes of its definitions under internal names.
     if ((words[0].starts_with("_FT.") || words[0].starts_with("FT._")) &&
         engine_.keyspace.index_records().has_listener()) {
@@ -77,6 +115,7 @@ absl::Status AofLoader::Run(absl::Span<const std::string_view> words) {
     return absl::InvalidArgumentError(
         StrCat("Unknown command '", words[0], "' reading the append only file"));
   }
+  if (absl::Status status = CheckDialect(command->spec()); !status.ok()) return status;
   const uint64_t changes = engine_.stats.keyspace_changes;
   dispatcher_.Execute(client_, words, RequestOrigin::kAof);
   ++loaded_.commands;
@@ -152,6 +191,7 @@ void AofLoader::EndFile() {
   loaded_.bytes += files_[next_].size;
   loaded_.replication_offset = commands_->replication_offset().value_or(loaded_.replication_offset);
   loaded_.replication_id = commands_->replication_id();
+  if (commands_->has_passed_own_note()) loaded_.from_valkey = false;
   commands_.reset();
   files_[next_].mapped.reset();
   client_.database = 0;
@@ -189,6 +229,7 @@ absl::StatusOr<bool> AofLoader::StepBase(size_t bytes) {
   for (const auto& [name, slots] : rdb_->loaded().imports) {
     if (options_.slot_commands != nullptr) options_.slot_commands->NoteImport(name, slots);
   }
+  loaded_.from_valkey = IsFromValkey(rdb_->loaded());
   complete_ = rdb_->position();
   commands_ = std::make_unique<AofCommands>(file.mapped->bytes(), complete_);
   rdb_.reset();

@@ -5,6 +5,10 @@
 // effect. What was loaded before an error stays, for the caller to end the process.
 //
 // Any file but the last may be a named pipe with commands. A restore feeds its scratch node so.
+//
+// Some JSON commands have other results in Valkey, so the loader refuses JSON writes in Valkey's
+// files. Files are Valkey's if its version is in their base, and none has a note of slotmesh. A
+// note anywhere counts, because a sum may follow its commands by a second or be lost in a crash.
 #ifndef SLOTMESH_NODE_PERSIST_AOF_LOAD_H_
 #define SLOTMESH_NODE_PERSIST_AOF_LOAD_H_
 
@@ -53,6 +57,7 @@ struct AofLoaded {
   // The files have all writes up to this offset. 0 if they record none.
   uint64_t replication_offset = 0;
   std::string replication_id;  // Empty unless the files end exactly at that offset of this history.
+  bool from_valkey = false;    // Valkey wrote the base, and no note of slotmesh was found.
 };
 
 // In steps, between which others are served: they must leave the keyspace alone, which keeps what
@@ -99,6 +104,10 @@ class AofLoader {
   absl::StatusOr<bool> EndUnreadable(size_t position, std::string_view what);
   absl::Status Take(const std::vector<std::string_view>& words);
   absl::Status Run(absl::Span<const std::string_view> words);
+  // Refuses a JSON write in Valkey's files.
+  absl::Status CheckDialect(const CommandSpec& row);
+  // Searches the unread commands too, up to the first note.
+  bool HasOwnNote() const;
   // The last file ends with the last command that took effect.
   absl::StatusOr<bool> CutTail();
 

@@ -55,6 +55,7 @@ void AofLog::OnUnit(const JournalUnit& unit) {
   const bool data = std::any_of(unit.effects.begin(), unit.effects.end(),
                                 [](const Effect& effect) { return effect.changes_data(); });
   if (data && unit.effects.front().origin != Origin::kAofLoad) {
+    if (std::exchange(signature_due_, false)) buffer_.Append(AofSumNote(0, 0));
     if (config_.aof_timestamp_enabled) NoteTime();
     buffer_.Append(unit.resp);
     offset_due_ = true;

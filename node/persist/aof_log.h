@@ -35,6 +35,9 @@ class AofLog : public JournalSink {
   // From now on into this file; what came before must be flushed, unless the old one is spoilt.
   // REQUIRES: not within a unit.
   void Use(std::shared_ptr<AppendFile> file);
+  // Puts an empty sum before the next write, so that even after a crash the loader knows that
+  // slotmesh has continued these files. Without a write, they stay as they are.
+  void SignNextWrite() { signature_due_ = true; }
   // Writes nothing any more.
   void Stop();
   bool on() const { return file_ != nullptr; }
@@ -112,6 +115,7 @@ class AofLog : public JournalSink {
   int64_t noted_s_ = 0;                  // The time that the file says last.
   // The file is new, or commands follow its last offset note.
   bool offset_due_ = false;
+  bool signature_due_ = false;
   // What the file has behind its last sum.
   uint64_t sum_ = 0;
   uint64_t summed_bytes_ = 0;
