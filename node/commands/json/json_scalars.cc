@@ -1,5 +1,6 @@
 // The commands that change numbers, strings and booleans.
 #include <cmath>
+#include <cstdint>
 #include <utility>
 
 #include "absl/status/statusor.h"
@@ -12,7 +13,7 @@ namespace {
 
 enum class Operation : uint8_t { kAdd, kMultiply, kPower };
 
-bool Overflows(int64_t a, Operation operation, int64_t b, int64_t* result) {
+bool Overflows(Integer a, Operation operation, Integer b, Integer* result) {
   if (operation == Operation::kAdd) return __builtin_add_overflow(a, b, result);
   if (operation == Operation::kMultiply) return __builtin_mul_overflow(a, b, result);
   // Exponentiation by squaring. The last square is skipped, because it could overflow unused.
@@ -28,13 +29,18 @@ double ComputeDouble(double a, Operation operation, double b) {
   return operation == Operation::kAdd ? a + b : a * b;
 }
 
-// As in RedisJSON, two int64 give an int64, and other numbers a double. OUT_OF_RANGE if the result
-// does not fit.
+// As in RedisJSON, two int64 give an int64, or OUT_OF_RANGE. With a larger integer, the result is
+// exact if it fits 64 bits. Otherwise it is a double, as files of earlier releases expect.
 absl::StatusOr<Value> Compute(View a, Operation operation, View b) {
-  if (a.is_int64() && b.is_int64()) {
-    int64_t result = 0;
-    if (!Overflows(a.integer(), operation, b.integer(), &result)) return Value::OfInteger(result);
-    return absl::OutOfRangeError("numeric overflow");
+  if (a.kind() == Kind::kInteger && b.kind() == Kind::kInteger) {
+    const bool are_int64 = a.is_int64() && b.is_int64();
+    const Integer largest = are_int64 ? Integer{INT64_MAX} : Integer{UINT64_MAX};
+    Integer exact = 0;
+    if (!Overflows(a.integer(), operation, b.integer(), &exact) && exact >= INT64_MIN &&
+        exact <= largest) {
+      return Value::OfInteger(exact);
+    }
+    if (are_int64) return absl::OutOfRangeError("numeric overflow");
   }
   const double result = ComputeDouble(a.number(), operation, b.number());
   if (!std::isfinite(result)) return absl::OutOfRangeError("result is not a number");
