@@ -73,11 +73,14 @@ Command::Command(const CommandSpec& spec, const Command* parent, void* family)
 }
 
 void Command::ReadRow() {
+  const auto leave = [this](Acl category) {
+    acl_ = static_cast<Acl>(static_cast<uint64_t>(acl_) & ~static_cast<uint64_t>(category));
+  };
   acl_ = spec_->acl | ImpliedAcl(spec_->flags);
   // Who may only read may not run scripts, not even those that only read.
-  if (Has(spec_->acl, Acl::kScripting)) {
-    acl_ = static_cast<Acl>(static_cast<uint64_t>(acl_) & ~static_cast<uint64_t>(Acl::kRead));
-  }
+  if (Has(spec_->acl, Acl::kScripting)) leave(Acl::kRead);
+  // A row names kSlow if Redis does not grant it with @fast, but a release has promised its flag.
+  if (Has(spec_->acl, Acl::kSlow) && !Has(spec_->flags, Flag::kModule)) leave(Acl::kFast);
   single_key_ = SingleKey(*spec_);
   ReadFirstKey();
   works_on_objects_ = Has(spec_->acl, kObjectCategories) || IsExtensionRow(*spec_);

@@ -26,7 +26,7 @@ constexpr KeyUse kDeletes = {Flag::kWrite, KeySpec::At(1, KeyFlag::kRw | KeyFlag
 
 // `since` is a version of RedisJSON.
 constexpr CommandSpec Row(CommandSpec row) {
-  row.acl = Acl::kJson;
+  row.acl = row.acl | Acl::kJson;
   row.group = "json";
   row.module = "ReJSON";
   if (row.since.empty()) row.since = "1.0.0";
@@ -44,6 +44,7 @@ constexpr CommandSpec kDebugRows[] = {
     Row({.name = "help",
          .handler = &json::DebugHelp,
          .arity = Arity::AtLeast(2),
+         .acl = Acl::kRead,
          .summary = "Lists the subcommands."}),
     Row({kReads.flags, KeySpec::At(2, KeyFlag::kRo)},
         {.name = "memory",
@@ -94,6 +95,7 @@ constexpr CommandSpec kJsonRows[] = {
     Row({.name = "json.debug",
          .arity = Arity::AtLeast(2),
          .place = CommandPlace::kAnyNode,
+         .acl = Acl::kRead,
          .summary = "Inspects documents.",
          .subcommands = kDebugRows}),
     Row(kDeletes, {.name = "json.del",

@@ -90,6 +90,7 @@ constexpr CommandSpec kVectorSetCommands[] = {
         .arity = Arity::Exactly(3),
         .flags = Flag::kReadOnly | Flag::kFast,
         .keys = {KeySpec::At(1, KeyFlag::kRo)},
+        .acl = Acl::kSlow,
         .group = "vector_set",
         .since = "8.2.0",
         .summary = "Whether an element is in a vector set.",
