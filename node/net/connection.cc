@@ -239,7 +239,8 @@ bool Connection::IsFinished() const {
     case Writing::kSocketFull:
       return ended_;
     case Writing::kFailed:
-      return !AwaitsNodes(client_);  // The rest of the batch still runs, as on one server.
+      // The rest of the batch still runs, as on one server. The wait of a feed would never end.
+      return !AwaitsNodes(client_) || client_.feed != nullptr;
   }
   return true;
 }
