@@ -180,6 +180,8 @@ absl::Status Node::Parts::StartCluster() {
            }});
   if (!started.ok()) return started.status();
   cluster = *std::move(started);
+  // A read must not evict keys while it waits for a slow member or client.
+  memory_limit.AddUncounted([this] { return cluster != nullptr ? cluster->gathered_bytes() : 0; });
   const std::string unreachable = WarningOfUnreachableBus(config());
   if (!unreachable.empty()) log.Warning(unreachable);
   absl::StatusOr<std::unique_ptr<FileClaims>> claimed = FileClaims::Make(config());

@@ -64,6 +64,10 @@ class ClusterNode {
   MessageRouter& router() { return *router_; }
   SharedChanges& shared_changes() { return events_->clients(); }
   RelayHost& relay_host() { return single_->host(); }
+  // The memory of what other members have sent for replies that are still incomplete.
+  uint64_t gathered_bytes() const {
+    return router_->nodes().held_bytes() + single_->export_bytes();
+  }
   UserCalls& user_calls() { return admin_->user_calls(); }
   BusFaults& bus_faults() { return *driver_; }
   modules::ClusterView& module_view() { return router_->module_view(); }

@@ -64,6 +64,8 @@ class Exchange : public AllNodes {
   // Call after the engine has taken up a picture, and several times a second.
   void Poll();
 
+  // The memory of the answers that wait for those of slower members.
+  size_t held_bytes() const { return held_bytes_; }
   uint64_t bad_frames() const { return bad_frames_; }
 
  private:

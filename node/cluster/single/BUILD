@@ -11,6 +11,7 @@ cc_folder(
         "//node/cluster/serving",
         "//node/codec",
         "//node/commands/sentinel",
+        "//node/data",
         "//node/dispatch",
         "//node/engine",
         "//node/keyspace",

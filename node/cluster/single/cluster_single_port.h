@@ -50,6 +50,7 @@ class ClusterSinglePort final : public SinglePort {
   }
   slots::NodeId UnreachableOwner() const { return relay_.UnreachableOwner(); }
   RelayStats MeasureRelay() const { return relay_.Measure(); }
+  uint64_t export_bytes() const { return exports_.buffer_bytes(); }
 
   // SinglePort.
   void Resolve(Client& client) override { catalog_.Resolve(client); }

@@ -46,7 +46,8 @@ class FileExports::Export final : public OutputFeed {
       : owner_(owner), client_(client), libraries_(std::move(libraries)) {}
 
   void Add(FilePart::Source source) {
-    parts_.emplace_back(owner_.deps_.links.network, std::move(source), [this] { Poll(); });
+    parts_.emplace_back(owner_.deps_.links.network, std::move(source), owner_.buffer_bytes_,
+                        [this] { Poll(); });
   }
 
   void Start() {

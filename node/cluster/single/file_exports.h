@@ -39,6 +39,8 @@ class FileExports {
   // Ends the exports of which an owner has been silent for repl-timeout.
   void Tick();
   bool empty() const { return exports_.empty(); }
+  // The memory of the owners' bytes that wait for their clients.
+  uint64_t buffer_bytes() const { return buffer_bytes_; }
 
  private:
   class Export;
@@ -46,6 +48,7 @@ class FileExports {
   absl::Status AskOwners(const Client& client, Export& file) const;
 
   const Dependencies deps_;
+  uint64_t buffer_bytes_ = 0;
   std::map<uint64_t, std::unique_ptr<Export>> exports_;  // By client id.
 };
 

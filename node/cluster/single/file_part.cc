@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/data/size_class.h"
 #include "node/resp/numbers.h"
 #include "slots/base/strings.h"
 
@@ -13,8 +14,9 @@ constexpr size_t kReplyLineBytesMax = 1024;
 
 }  // namespace
 
-FilePart::FilePart(PeerNetwork& network, Source source, std::function<void()> on_change)
-    : source_(std::move(source)), on_change_(std::move(on_change)) {
+FilePart::FilePart(PeerNetwork& network, Source source, uint64_t& total_bytes,
+                   std::function<void()> on_change)
+    : source_(std::move(source)), on_change_(std::move(on_change)), total_bytes_(total_bytes) {
   connection_ = network.Connect(source_.host, source_.port, *this);
 }
 
@@ -47,6 +49,7 @@ void FilePart::OnBytes(std::string_view bytes) {
     header_ += header;
     const std::string_view keys = bytes.substr(header.size(), left_);
     buffer_ += keys;
+    ReportMemory();
     left_ -= keys.size();
     if (buffer_.size() >= kBufferBytes) connection_->SetReading(false);
   }
@@ -70,7 +73,15 @@ bool FilePart::TakeSignOfLife() {
 
 std::string FilePart::Take() {
   if (buffer_.size() >= kBufferBytes && connection_ != nullptr) connection_->SetReading(true);
-  return std::exchange(buffer_, {});
+  std::string keys = std::exchange(buffer_, {});
+  ReportMemory();
+  return keys;
+}
+
+void FilePart::ReportMemory() {
+  total_bytes_ -= reported_bytes_;
+  reported_bytes_ = RoundToSizeClass(buffer_.capacity() + 1);
+  total_bytes_ += reported_bytes_;
 }
 
 }  // namespace slotmesh::node

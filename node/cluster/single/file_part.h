@@ -31,7 +31,10 @@ class FilePart final : private PeerConnection::Listener {
   };
 
   // `on_change` runs after the owner has sent bytes or has failed. It must not destroy the part.
-  FilePart(PeerNetwork& network, Source source, std::function<void()> on_change);
+  // The part keeps its buffer's memory in the borrowed sum `total_bytes`.
+  FilePart(PeerNetwork& network, Source source, uint64_t& total_bytes,
+           std::function<void()> on_change);
+  ~FilePart() override { total_bytes_ -= reported_bytes_; }
 
   // Why the part will never be complete. Empty while it may.
   const std::string& error() const { return error_; }
@@ -56,9 +59,12 @@ class FilePart final : private PeerConnection::Listener {
   // Reads the replies up to the file's length, and returns the bytes behind them.
   std::string_view ReadReplies(std::string_view bytes);
   void Fail(std::string_view why);
+  void ReportMemory();
 
   const Source source_;
   const std::function<void()> on_change_;
+  uint64_t& total_bytes_;
+  uint64_t reported_bytes_ = 0;
   std::unique_ptr<PeerConnection> connection_;
   std::string line_;
   int accepted_ = 0;  // Of Source::requests.

@@ -138,12 +138,14 @@ void ClientList(CommandContext& ctx, Args args) {
   const absl::Status status = FilterOf(scope, words).status();
   if (!status.ok()) return ctx.reply().Error(status);
   ctx.client().last_command = &ctx.command();
-  ReplyWhenAnswered(ctx, scope.single_port ? CallIfAwaitable(ctx, Topic::kClientList, words) : 0,
-                    [here = ListClients(scope, words)](Client& client, const Answers& answers) {
-                      std::string text = absl::StrJoin(here, "");
-                      for (const Answer& lines : answers) text += absl::StrJoin(lines, "");
-                      client.reply().Verbatim("txt", text);
-                    });
+  // This node's lines are made last, because they would count against maxmemory during the wait.
+  ReplyWhenAnswered(
+      ctx, scope.single_port ? CallIfAwaitable(ctx, Topic::kClientList, words) : 0,
+      [scope, filter = std::make_shared<OwnedArgs>(words)](Client& client, const Answers& answers) {
+        std::string text = absl::StrJoin(ListClients(scope, filter->view()), "");
+        for (const Answer& lines : answers) text += absl::StrJoin(lines, "");
+        client.reply().Verbatim("txt", text);
+      });
 }
 
 void ClientKill(CommandContext& ctx, Args args) {

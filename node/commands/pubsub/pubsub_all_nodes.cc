@@ -1,5 +1,6 @@
 // The pubsub commands for clients of the single port, to which all nodes are one server.
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -102,11 +103,12 @@ using WriteNames = void (*)(Reply& reply, const std::set<std::string_view>& name
 
 // `pattern` has one word or none.
 void ReplyChannelNames(CommandContext& ctx, ChannelKind kind, Args pattern, WriteNames write) {
-  const OwnedArgs words = RequestAbout(ctx.client(), kind, pattern);
-  const Args request = words.view();
-  ReplyWhenAnswered(ctx, CallIfAwaitable(ctx, Topic::kChannels, request),
-                    [here = AnswerChannels(ctx.engine().messages.pubsub, request), write](
+  const auto request = std::make_shared<OwnedArgs>(RequestAbout(ctx.client(), kind, pattern));
+  // This node's names are copied last, because they would count against maxmemory during the wait.
+  ReplyWhenAnswered(ctx, CallIfAwaitable(ctx, Topic::kChannels, request->view()),
+                    [&pubsub = ctx.engine().messages.pubsub, request, write](
                         Client& client, const Answers& answers) {
+                      const Answer here = AnswerChannels(pubsub, request->view());
                       std::set<std::string_view> names(here.begin(), here.end());
                       for (const Answer& answer : answers)
                         names.insert(answer.begin(), answer.end());

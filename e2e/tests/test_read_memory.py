@@ -1,0 +1,78 @@
+"""A read that gathers from several members evicts no keys while it waits."""
+
+import contextlib
+import os
+
+from harness.single_port import SETTLE_SECONDS, SinglePortTest
+from harness.waits import node_timeout, wait_until
+
+MEGABYTE = 1 << 20
+
+
+def number(node, field):
+    return int(node.info("memory", "stats")[field])
+
+
+class ReadMemoryTest(SinglePortTest):
+    options = {"cluster-node-timeout": node_timeout(15_000), "repl-diskless-sync-delay": 0}
+
+    def setUp(self):
+        self.here, self.other, self.slow = self.cluster.nodes
+
+    @contextlib.contextmanager
+    def without_evictions(self, room_bytes):
+        """Leaves the node only that room. Each INFO evicts what the node counts beyond it."""
+        self.here.call("CONFIG", "RESETSTAT")
+        self.here.call("SET", "b", "may be evicted")
+        counted = number(self.here, "used_memory") - number(self.here, "mem_not_counted_for_evict")
+        self.here.call("CONFIG", "SET", "maxmemory", counted + room_bytes,
+                       "maxmemory-policy", "allkeys-lru")
+        try:
+            yield
+            self.assertEqual(number(self.here, "evicted_keys"), 0)
+        finally:
+            self.here.call("CONFIG", "SET", "maxmemory", 0)
+
+    def await_uncounted(self, size):
+        def reached():
+            self.assertEqual(number(self.here, "evicted_keys"), 0)
+            return number(self.here, "mem_not_counted_for_evict") >= size
+
+        wait_until(reached, SETTLE_SECONDS, "the node holds the other members' bytes")
+
+    def await_release(self):
+        wait_until(lambda: number(self.here, "mem_not_counted_for_evict") < MEGABYTE / 2,
+                   SETTLE_SECONDS, "the node has freed the other members' bytes")
+
+    def test_lists_that_wait_for_a_slow_member(self):
+        names = [b"%02d" % index * 20_000 for index in range(50)]
+        for node in (self.here, self.other):
+            subscriber = self.connect(node)
+            for name in names:
+                subscriber.call("SUBSCRIBE", name)
+            self.connect(node).call("CLIENT", "SETNAME", b"".join(names))
+        for request in ("PUBSUB CHANNELS", "CLIENT LIST"):
+            with self.subTest(request), self.here.connect_single() as reader:
+                reader.call("PUBSUB", "NUMPAT")
+                try:
+                    with self.without_evictions(MEGABYTE):
+                        self.slow.process.pause()
+                        reader.send(*request.split())
+                        self.await_uncounted(sum(map(len, names)))
+                finally:
+                    self.slow.process.resume()
+                self.assertTrue(names[-1] in reader.read())
+                self.await_release()
+
+    def test_an_rdb_file_that_waits_for_a_slow_owner_until_its_client_leaves(self):
+        for database, node in enumerate((self.other, self.slow)):
+            self.cluster.create_database(database, node)
+        self.other.call_single("SET", "large", os.urandom(4 * MEGABYTE))
+        self.slow.process.pause()
+        self.addCleanup(self.slow.process.resume)
+        with self.here.connect_single() as reader, self.without_evictions(MEGABYTE * 3 // 4):
+            reader.call("REPLCONF", "rdb-only", 1)
+            reader.send("SYNC")
+            self.await_uncounted(MEGABYTE)
+        self.slow.process.resume()
+        self.await_release()
