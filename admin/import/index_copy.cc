@@ -12,6 +12,7 @@
 #include "admin/resp/cause.h"
 #include "admin/view/poll.h"
 #include "node/resp/split_args.h"
+#include "node/search/parser/definition_words.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
@@ -111,6 +112,15 @@ absl::Status ReadAllIndexes(const CopySide& source, std::vector<node::StoredInde
   return absl::OkStatus();
 }
 
+// Returns the words without TEMPORARY, or unchanged if they do not have it.
+std::vector<std::string> WithoutExpiry(std::vector<std::string> words) {
+  absl::StatusOr<node::search::Definition> definition =
+      node::search::ParseDefinition(std::vector<std::string_view>(words.begin(), words.end()));
+  if (!definition.ok() || definition->temporary_seconds == 0) return words;
+  definition->temporary_seconds = 0;
+  return node::search::DefinitionWords(*definition);
+}
+
 // Returns false if the destination has the same index already. A repeated call completes the work.
 absl::StatusOr<bool> WriteIndex(const node::StoredIndex& index,
                                 const ClusterWriter::Environment& destination,
@@ -123,7 +133,7 @@ absl::StatusOr<bool> WriteIndex(const node::StoredIndex& index,
   bool same = false;
   if (std::ranges::count(list.elements, index.name(), &node::ReplyValue::text) > 0) {
     ASSIGN_OR_RETURN(const std::vector<std::string> own, ReadDefinition(client, index.name()));
-    same = own == index.record.words;
+    same = WithoutExpiry(own) == index.record.words;
     if (same) {
       commands.erase(commands.begin());  // Drops FT.CREATE. The aliases may still be missing.
     } else if (options.replace) {
@@ -193,8 +203,11 @@ std::string DescribeIndex(const node::StoredIndex& index,
          (destination.one_server ? " of " + destination.name : "");
 }
 
-bool CopyIndex(const node::StoredIndex& index, const ClusterWriter::Environment& destination,
+bool CopyIndex(const node::StoredIndex& original, const ClusterWriter::Environment& destination,
                IndexCopyOptions options, IndexReport* report) {
+  // Applications may use only the source for a long time, and the idle copy would then expire.
+  node::StoredIndex index = original;
+  index.record.words = WithoutExpiry(original.record.words);
   absl::StatusOr<bool> created;
   for (Poll poll(destination, kIndexTimeout, kIndexRetry); poll.Next();) {
     created = WriteIndex(index, destination, options);
@@ -208,6 +221,11 @@ bool CopyIndex(const node::StoredIndex& index, const ClusterWriter::Environment&
                 kept ? &report->warnings : &report->failures);
   } else if (*created) {
     report->created.insert(DescribeIndex(index, destination));
+    if (index.record.words != original.record.words) {
+      AddSentence(absl::StrCat("The copy of ", DescribeIndex(index, destination),
+                               " is not TEMPORARY, because it would delete the copied documents."),
+                  &report->warnings);
+    }
   }
   return created.ok();
 }

@@ -38,8 +38,9 @@ struct IndexCopyOptions {
   bool may_keep = false;  // Without `replace`, a different index is a warning and no failure.
 };
 
-// Creates the index and its aliases, unless the destination has them. False if that fails.
-bool CopyIndex(const node::StoredIndex& index, const ClusterWriter::Environment& destination,
+// Creates the index and its aliases, unless the destination has them. False if that fails. The copy
+// of a temporary index is permanent.
+bool CopyIndex(const node::StoredIndex& original, const ClusterWriter::Environment& destination,
                IndexCopyOptions options, IndexReport* report);
 // Only warns with the commands that create the index.
 void AdviseIndex(const node::StoredIndex& index, IndexReport* report);

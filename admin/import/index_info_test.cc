@@ -54,11 +54,16 @@ TEST(IndexInfoTest, ReadsTheFormOfValkeySearch) {
           "FLOAT32 DIM 20 DISTANCE_METRIC COSINE M 4 EF_CONSTRUCTION 100 EF_RUNTIME 30"));
 }
 
+TEST(IndexInfoTest, KeepsTheFilterAndTheOptions) {
+  EXPECT_THAT(Recreated("filter @a>1 temporary 60", "[ identifier f attribute f type TAG ]",
+                        "index_options [ NOFREQS ]"),
+              testing::HasSubstr("FILTER @a>1 TEMPORARY 60 NOFREQS SCHEMA"));
+}
+
 TEST(IndexInfoTest, NamesWhatItCannotRecreate) {
   const std::string field = "[ identifier f attribute f type ";
-  EXPECT_THAT(Recreated("filter @a>1", field + "TAG ]"), testing::HasSubstr("FILTER is not"));
-  EXPECT_THAT(Recreated("", field + "TAG ]", "index_options [ NOFREQS ]"),
-              testing::HasSubstr("NOFREQS is not"));
+  EXPECT_THAT(Recreated("language_field l", field + "TAG ]"),
+              testing::HasSubstr("LANGUAGE_FIELD is not"));
   EXPECT_THAT(Recreated("", field + "GEOSHAPE coord_system FLAT ]"),
               testing::HasSubstr("GEOSHAPE is not"));
   EXPECT_THAT(Recreated("", field + "VECTOR ]"), testing::HasSubstr("omits the options"));

@@ -21,6 +21,7 @@ cc_folder(
         "//node/keyspace",
         "//node/persist",
         "//node/resp",
+        "//node/search/execution",
         "//node/search/indexes",
         "//node/search/parser",
         "//node/search/text",

@@ -1,6 +1,7 @@
 #include "admin/restore/index_estimate.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -13,6 +14,7 @@
 #include "node/data/hash.h"
 #include "node/data/size_class.h"
 #include "node/extensions/families.h"
+#include "node/search/execution/document_filter.h"
 #include "node/search/indexes/content_reader.h"
 #include "node/search/parser/definition_words.h"
 #include "node/search/text/words.h"
@@ -66,7 +68,10 @@ class IndexEstimate::Index {
  public:
   // Borrows `seen_terms`. `seed` keeps this index's terms apart from those of others in it.
   Index(search::Definition definition, bool exists, uint64_t seed, std::vector<bool>& seen_terms)
-      : definition_(std::move(definition)), exists_(exists), seed_(seed), seen_terms_(seen_terms) {}
+      : definition_(std::move(definition)), exists_(exists), seed_(seed), seen_terms_(seen_terms) {
+    if (!definition_.filter.empty())
+      filter_.emplace(std::make_shared<search::Definition>(definition_));
+  }
 
   bool exists() const { return exists_; }
 
@@ -78,6 +83,9 @@ class IndexEstimate::Index {
     if (definition_.on_json) loaded = LoadOpaqueJson(saved);
     const node::Entry& entry = loaded != nullptr ? *loaded : saved;
     if (!reader_.HasRightType(entry) || !reader_.Read(entry, /*now=*/0).ok()) return 0;
+    const auto never_ends = [] { return false; };
+    search::Budget budget(never_ends);
+    if (filter_ && !filter_->Accepts(entry, /*now=*/0, budget)) return 0;
     uint64_t bytes = kIndexedDocumentBytes + entry.key().size();
     for (size_t field = 0; field < definition_.fields.size(); ++field) bytes += MeasureField(field);
     return bytes;
@@ -132,6 +140,7 @@ class IndexEstimate::Index {
   const uint64_t seed_;
   std::vector<bool>& seen_terms_;
   search::ContentReader reader_{definition_};
+  std::optional<search::DocumentFilter> filter_;
 };
 
 IndexEstimate::IndexEstimate(bool replace) : replace_(replace) {}

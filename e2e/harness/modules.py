@@ -9,9 +9,8 @@ from harness.settings import ROOT
 BUILT_IN = ["ReJSON", "bf", "search"]
 # The commands that the built-in search knows only to refuse them.
 REFUSED_SEARCH_COMMANDS = """
-    ft.add ft.config ft.cursor ft.del ft.dictadd ft.dictdel ft.dictdump ft.explain ft.explaincli
-    ft.get ft.hybrid ft.mget ft.profile ft.spellcheck ft.sugadd ft.sugdel ft.sugget ft.suglen
-    ft.syndump ft.synupdate ft.tagvals""".split()
+    ft.add ft.del ft.dictadd ft.dictdel ft.dictdump ft.get ft.mget ft.spellcheck ft.sugadd ft.sugdel
+    ft.sugget ft.suglen ft.syndump ft.synupdate""".split()
 # Keys for the module "blobs", with the sizes of their values. Strings are streamed from 16 MiB on.
 BLOB_SIZES = {"tiny": 10, "middle": 300_000, "large": 17 << 20}
 

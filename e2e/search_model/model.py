@@ -11,6 +11,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from random import Random
+from typing import Any
 
 from harness.node import Node
 from harness.waits import wait_until
@@ -22,8 +23,9 @@ from search_model.queries import Documents, draw_query
 SEED = os.environ.get("SLOTMESH_SEED", "1")
 LONG_TIMEOUT_MS = 50_000
 SHORT_TIMEOUT_MS = 200
-# The errors of a query that cannot reach all slots.
-UNAVAILABLE = re.compile("^(CLUSTERDOWN|TRYAGAIN|LOADING) |Timeout limit was reached")
+# The errors of a query that cannot reach all slots, and of a cursor whose node has changed.
+UNAVAILABLE = re.compile(
+    "^(CLUSTERDOWN|TRYAGAIN|LOADING) |Timeout limit was reached|Cursor not found")
 HASH_TAGS = [f"{{{number}}}" for number in range(20)]
 _KEYS_PER_TAG = 8
 
@@ -90,6 +92,17 @@ class Model:
                    self._remove_field)
         (self.random.choice(changes) if key in self.documents else self.update)(key)
 
+    def _read_cursor(self, node: Node, index: str, reply: Any) -> Any:
+        """Returns the rows of this reply and of all further reads, or the first error."""
+        rows = []
+        while not isinstance(reply, Exception):
+            (_, *some), cursor = reply
+            rows += some
+            if cursor == 0:
+                return rows
+            reply = self.client.send(node, ("FT.CURSOR", "READ", index, cursor))
+        return reply
+
     def query(self, node: Node | None = None, may_fail: bool = False) -> bool:
         """Checks one random query, by default at a random node. Returns False if it failed."""
         node = node or self.random.choice([one for one in self.client.nodes if one.is_running()])
@@ -98,6 +111,8 @@ class Model:
         query = draw_query(self.random, covered, SHORT_TIMEOUT_MS if may_fail else LONG_TIMEOUT_MS)
         command = (query.command, index, *query.arguments)
         reply = self.client.send(node, command)
+        if query.has_cursor:
+            reply = self._read_cursor(node, index, reply)
         where = f"SLOTMESH_SEED={SEED}, {node}: {command}"
         if isinstance(reply, Exception):
             unavailable = isinstance(reply, OSError) or UNAVAILABLE.search(str(reply))

@@ -59,7 +59,8 @@ class ClusterDifferentialTest(E2eTest):
         node = self.sites[0].primary
         self.addCleanup(lambda: [node.call("FT.DROPINDEX", one) for one in node.call("FT._LIST")])
         for index in table.INDEXES:
-            node.call("FT.CREATE", index, "PREFIX", 1, "nothing", "SCHEMA", "field", "TAG")
+            node.call("FT.CREATE", index, "PREFIX", 1, "nothing", "SCHEMA", "field", "TAG",
+                      *"vector VECTOR FLAT 6 TYPE INT8 DIM 4 DISTANCE_METRIC L2".split())
         cases = [
             case
             for case in cases_of(one for one in self.requests if not table.may_fail(one))

@@ -7,6 +7,7 @@ from harness.modules import REFUSED_SEARCH_COMMANDS
 from harness.resp import RespError, encode
 from harness.waits import wait_until
 from search_model.client import SECONDS
+from search_model.queries import pairs
 from search_model.suite import STEADY, SearchTest
 
 SCHEMA = ("SCHEMA", "tag", "TAG", "text", "TEXT", "n", "NUMERIC")
@@ -45,8 +46,11 @@ class GuardsTest(SearchTest):
         self.assertEqual(self.count(reader), 20)
         for index in ("both", "all", "alias"):
             self.assert_refused(reader, "^NOPERM", f"FT.SEARCH {index} *", f"FT.INFO {index}",
-                                f"FT.AGGREGATE {index} * LOAD *")
-        self.assert_refused(reader, "^NOPERM", "FT.DROPINDEX docs DD")
+                                f"FT.AGGREGATE {index} * LOAD *", f"FT.TAGVALS {index} tag",
+                                f"FT.HYBRID {index} SEARCH * VSIM @v v", f"FT.EXPLAIN {index} *",
+                                f"FT.PROFILE {index} SEARCH QUERY *", f"FT.CURSOR READ {index} 1")
+        self.assert_refused(reader, "^NOPERM", "FT.DROPINDEX docs DD", "FT.ALIASLIST both",
+                            "FT.CREATE brief PREFIX 1 doc: TEMPORARY 1 SCHEMA tag TAG")
         for rules in ("+@all ~doc:1*", "+@all ~doc:", "+@all ~doc:?", "+@all %W~doc:*",
                       "+@all -@search ~*", "+@search ~other:* (+ping ~doc:*)"):
             with self.subTest(rules):
@@ -61,10 +65,12 @@ class GuardsTest(SearchTest):
     def test_dropping_an_index_is_dangerous_and_listing_them_is_for_admins(self):
         node = self.start([self.standalone(STEADY)])
         application = self.user(node, "application", "~* +@all -@dangerous")
-        self.assert_refused(application, "^NOPERM", "FT.DROP docs", "FT.DROPINDEX docs DD")
+        self.assert_refused(application, "^NOPERM", "FT.DROP docs", "FT.DROPINDEX docs DD",
+                            "FT.TAGVALS docs tag")
         self.assertEqual(self.count(application), 20)
         self.assertEqual(application.call("FT._LIST"), ["docs"])
-        self.assert_refused(self.user(node, "plain", "~* +@all -@admin"), "^NOPERM", "FT._LIST")
+        self.assert_refused(self.user(node, "plain", "~* +@all -@admin"), "^NOPERM", "FT._LIST",
+                            "FT.CONFIG GET *")
 
     def test_a_tenant_finds_only_its_own_indexes_and_documents(self):
         owner, relay = self.form(2, options=STEADY)
@@ -125,8 +131,36 @@ class GuardsTest(SearchTest):
             self.assertEqual(self.count(other, "@n:[1 5]"), 5)
             for number in range(20):
                 self.assertEqual(other.call("DEL", f"doc:{number}"), 1)
+                self.assertEqual(self.count(other, "@n:[0 19]"), 19 - number)
             self.assertEqual(other.call("GET", "query"), b"running")
         self.assertEqual(self.count(node), 1980)
+
+    def test_a_temporary_index_takes_its_documents_from_every_node(self):
+        nodes = self.form(4, 1, STEADY)
+        self.start(nodes)
+        self.writer.call("HSET", "other", "n", 1)
+        nodes[-1].call("FT.CREATE", "brief", "PREFIX", 1, "doc:", "FILTER", "@n >= 5",
+                       "TEMPORARY", 1, *SCHEMA)
+        wait_until(lambda: all(node.call("FT._LIST") == ["docs"] for node in nodes), SECONDS,
+                   "the index has expired")
+        self.assertEqual(self.count(nodes[0]), 5)
+        wait_until(lambda: sum(node.call("DBSIZE") for node in nodes) == 2 * 6, SECONDS,
+                   "the replicas have deleted the documents")
+
+    def test_the_copy_of_a_temporary_index_is_permanent(self):
+        source, (target,) = self.standalone(STEADY), self.form(1, options=STEADY)
+        source.call("FT.CREATE", "brief", "FILTER", "@n > 0", "TEMPORARY", 3600, *SCHEMA)
+        self.assertIn("is not TEMPORARY", self.tool("import", source.address, "--once"))
+        definition = pairs(pairs(target.call("FT.INFO", "brief"))["index_definition"])
+        self.assertEqual((definition["filter"], definition.get("temporary")), (b"@n > 0", None))
+
+    def test_an_expired_index_stays_dropped_after_a_restart(self):
+        node = self.start([self.standalone({**STEADY, "appendonly": "yes"})])
+        node.call("FT.CREATE", "brief", "FILTER", "@n >= 5", "TEMPORARY", 1, *SCHEMA)
+        wait_until(lambda: node.call("FT._LIST") == ["docs"], SECONDS, "the index has expired")
+        node.stop()
+        node.start()
+        self.assertEqual((node.call("FT._LIST"), node.call("DBSIZE")), (["docs"], 5))
 
     def test_building_an_index_pauses_above_maxmemory(self):
         node = self.standalone(STEADY)
@@ -139,6 +173,9 @@ class GuardsTest(SearchTest):
             query = ("FT.SEARCH", "docs", "*", "TIMEOUT", 50)
             wait_until(lambda: "fit into maxmemory" in str(connection.try_call(*query)), SECONDS,
                        "a query names the cause")
+        info = pairs(node.call("FT.INFO", "docs"))
+        self.assertEqual(info["indexing"], 1)
+        self.assertAlmostEqual(float(info["percent_indexed"]), info["num_docs"] / 2000, 2)
         self.assertLess(int(node.info("memory")["used_memory"]), 1.5 * limit)
         node.call("CONFIG", "SET", "maxmemory-policy", "allkeys-random")
         self.assertIn(self.count(node), range(1, 2000))

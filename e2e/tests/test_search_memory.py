@@ -16,13 +16,12 @@ REPORT = "FT.AGGREGATE docs * GROUPBY 1 @user REDUCE SUM 1 @n AS sum SORTBY 2 @s
 LARGE_QUERIES = (
     REPORT,
     "FT.AGGREGATE docs * GROUPBY 0 REDUCE COUNT_DISTINCT 1 @user AS users",
+    "FT.AGGREGATE docs * LOAD * WITHCURSOR COUNT 2",
     f"FT.SEARCH docs * SORTBY user LIMIT {DOCUMENTS - 10} 2",
     f"FT.SEARCH docs * SORTBY n NOCONTENT LIMIT {DOCUMENTS - 10} 2",
 )
 # For the buffers of clients and links, which count against maxmemory. A report needs 15 MB.
 ROOM_BYTES = 3 << 20
-# A shard sends this much of each result ahead, plus one part. Until it arrives, it is in a link.
-IN_TRANSIT_BYTES = (256 + 64) << 10
 VECTORS = 3000
 DIMENSIONS = 1024
 
@@ -32,8 +31,8 @@ def number(node: Node, field: str) -> int:
 
 
 class QueryMemoryTest(SearchTest):
-    def fill(self, nodes: list[Node], room_bytes: int = ROOM_BYTES) -> None:
-        """Leaves each node only that room below its limit."""
+    def fill(self, nodes: list[Node]) -> None:
+        """Leaves each node only ROOM_BYTES below its limit."""
         nodes[0].call("FT.CREATE", "docs", "PREFIX", 1, "doc:", "SCHEMA", "user", "TAG", "n",
                       "NUMERIC", "SORTABLE")
         script = ("for i = ARGV[1], ARGV[2], ARGV[3] do "
@@ -45,7 +44,7 @@ class QueryMemoryTest(SearchTest):
         self.assertEqual(nodes[0].call("FT.SEARCH", "docs", "*", "LIMIT", 0, 0), [DOCUMENTS])
         for node in nodes:
             counted = number(node, "used_memory") - number(node, "mem_not_counted_for_evict")
-            node.call("CONFIG", "SET", "maxmemory", counted + room_bytes,
+            node.call("CONFIG", "SET", "maxmemory", counted + ROOM_BYTES,
                       "maxmemory-policy", "allkeys-lru")
 
     def query_under_writes(self, nodes: list[Node], queries: list[str]) -> list[object]:
@@ -80,7 +79,7 @@ class QueryMemoryTest(SearchTest):
 
     def test_queries_beyond_their_common_limit_fail_and_name_it(self) -> None:
         nodes = self.form(2, options={**STEADY, "search-max-query-memory": "32mb"})
-        self.fill(nodes, ROOM_BYTES + 16 * IN_TRANSIT_BYTES)
+        self.fill(nodes)
         replies = self.query_under_writes(nodes, [REPORT] * 16)
         errors = [str(reply) for reply in replies if isinstance(reply, RespError)]
         self.assertGreater(len(errors), 0)
@@ -123,14 +122,16 @@ class IndexMemoryTest(SearchTest):
         target = self.standalone(STEADY)
         limit = number(target, "used_memory") + (4 << 20)
         target.call("CONFIG", "SET", "maxmemory", limit, "maxmemory-policy", "allkeys-lru")
-        output = self.tool("restore", self.target, "--without-config", node=target, code=1)
+        output = self.tool("restore", self.target, "--without-config",
+                           "--accept-data-loss=evictions", node=target)
         self.assertIn("reached its memory limit", output)
 
-    def test_a_restore_fails_if_only_the_documents_fit(self) -> None:
+    def test_a_restore_is_refused_if_only_the_documents_fit(self) -> None:
         size = self.fill(self.form(2, options=STEADY))
         self.backup("now")
         target = self.standalone(STEADY)
         limit = number(target, "used_memory") + size * 17 // 10
         target.call("CONFIG", "SET", "maxmemory", limit, "maxmemory-policy", "allkeys-lru")
         output = self.tool("restore", self.target, "--without-config", node=target, code=1)
-        self.assertIn("reached its memory limit", output)
+        self.assertIn("evicts about", output)
+        self.assertEqual(target.call("DBSIZE"), 0)

@@ -8,6 +8,8 @@ from search_model.filters import draw_filter
 from search_model.model import HASH_TAGS, LONG_TIMEOUT_MS
 from search_model.suite import STEADY, SearchTest
 
+SCORERS = ("BM25STD", "BM25", "TFIDF", "TFIDF.DOCNORM", "DISMAX")
+
 
 def after(*command):
     """Makes connections that start with this command."""
@@ -129,7 +131,7 @@ class ShardsTest(SearchTest):
         random, scores = models[0].random, set()
         for _ in range(100):
             query = ("FT.SEARCH", random.choice(INDEXES), draw_filter(random, 2)[0], "NOCONTENT",
-                     "WITHSCORES", "SCORER", random.choice(("BM25STD", "TFIDF")), "DIALECT", 2)
+                     "WITHSCORES", "SCORER", random.choice(SCORERS), "DIALECT", 2)
             reply = alone.call(*query)
             self.assertEqual(third.call(*query), reply, query)
             scores.update(reply[2::2])

@@ -55,6 +55,7 @@ void BuiltInSearch::WriteInfo(InfoText& text) const {
   text.Add("search_query_memory_failures", family_.query_memory.revocations());
   text.Add("search_total_query_commands", family_.queries.counters().begun);
   text.Add("search_total_active_queries", family_.queries.waiting());
+  text.Add("search_cursors", family_.cursors.size());
   text.Add("search_timeouts", family_.queries.counters().timed_out);
   text.Add("search_bad_frames", family_.router == nullptr ? 0 : family_.router->bad_frames());
 }

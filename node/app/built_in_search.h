@@ -21,7 +21,10 @@ class BuiltInSearch final : private search::Membership {
                 const search::Scheduler::Host& loop, ClusterNode* cluster);
 
   // Cancels all queries. Call before the cluster is destroyed.
-  void Stop() { family_.queries.CancelAll(); }
+  void Stop() {
+    family_.queries.CancelAll();
+    family_.expiry.Stop();
+  }
 
   ExtensionFamily AsExtension();
   uint64_t uncounted_bytes() const {

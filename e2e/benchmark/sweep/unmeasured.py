@@ -42,8 +42,11 @@ _NAMES_BY_REASON = {
         serverbackup|snapshot serverbackup|join""",
     "`e2e/bench --scripts` measures it.": "function|load",
     "`e2e/bench --search` measures indexing and queries.": "ft.aggregate ft.create ft.search",
+    "It runs a query like those of `e2e/bench --search`.": """
+        ft.cursor ft.hybrid ft.profile ft.tagvals""",
     "A deployment sends it occasionally, to inspect or change an index.": """
-        ft._list ft.aliasadd ft.aliasdel ft.aliasupdate ft.alter ft.drop ft.dropindex ft.info""",
+        ft._list ft.aliasadd ft.aliasdel ft.aliaslist ft.aliasupdate ft.alter ft.config ft.drop
+        ft.dropindex ft.explain ft.explaincli ft.info""",
     "It is always refused.": " ".join(REFUSED_SEARCH_COMMANDS),
 }
 

@@ -6,7 +6,6 @@
 #include <utility>
 #include <variant>
 
-#include "node/search/indexes/memory_of.h"
 #include "slots/base/time_units.h"
 
 namespace slotmesh::node::search {
@@ -28,7 +27,7 @@ void CallRouter::OnFrame(const slots::NodeId& from, std::string_view bytes) {
 }
 
 bool CallRouter::Send(const slots::NodeId& to, Frame frame) {
-  if (to != cluster_.self()) return cluster_.Send(to, EncodeFrame(frame));
+  if (to != cluster_.self()) return cluster_.Send(to, EncodeFrame(std::move(frame)));
   Deliver(to, std::move(frame));
   return true;
 }
@@ -46,8 +45,9 @@ void CallRouter::Deliver(const slots::NodeId& from, Frame frame) {
   if (auto* part = std::get_if<PartFrame>(&body)) {
     if (part->ends_window) Send(from, {frame.id, ProbeFrame()});  // Acknowledges the window.
     // A part wakes no task, so it must be accounted for here.
-    round.memory_.Add(MemoryOf(part->bytes));
-    return round.coverage_.OnPart(frame.id.call, std::move(part->bytes));
+    const size_t before = round.coverage_.held_bytes();
+    round.coverage_.OnPart(frame.id.call, std::move(*part));
+    return round.memory_.Add(round.coverage_.held_bytes() - before);
   }
   round.coverage_.OnAnswer(round.task_.now_ns(), frame.id.call,
                            std::get<AnswerFrame>(std::move(body)));

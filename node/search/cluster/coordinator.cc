@@ -5,11 +5,29 @@
 
 #include "node/resp/errors.h"
 #include "node/search/execution/evaluate.h"
+#include "node/search/execution/explain.h"
 #include "node/search/parser/request_parser.h"
 #include "slots/base/strings.h"
 #include "slots/base/time_units.h"
 
 namespace slotmesh::node::search {
+namespace {
+
+double MillisOf(int64_t nanos) { return static_cast<double>(nanos) / kNanosPerMilli; }
+
+void WriteTime(std::string_view name, int64_t nanos, Reply& reply) {
+  reply.Simple(name);
+  reply.Double(MillisOf(nanos));
+}
+
+// FT.HYBRID has two plans.
+PlanOutline OutlineOfRequest(const Request& request) {
+  PlanOutline outline = OutlineOf(*request.definition, request.query);
+  if (!request.vector_query) return outline;
+  return {"UNION", "HYBRID", {outline, OutlineOf(*request.definition, *request.vector_query)}};
+}
+
+}  // namespace
 
 absl::Status NoSuchIndex(std::string_view name) {
   constexpr size_t kShownBytesMax = 128;
@@ -35,29 +53,38 @@ Coordinator::Coordinator(const SearchContext& context, CallRouter* router, Sched
           .default_dialect = static_cast<uint8_t>(context.engine.config.search_default_dialect),
           .synced = options.synced,
           .words = {words.begin(), words.end()}},
+      client_words_(words.size()),
+      begin_ns_(context.scheduler.now_ns()),
       reply_(&output_, options.protocol) {
   // The shards get the index's own name, because an alias may move to another index meanwhile.
   query_call_.words.front() = index_->updater().definition()->name;
-  Begin(words);
+  if (options.kind != RequestKind::kInfo) index_->MarkUsed();
+  const bool is_parsed = Parse(words);
   const int64_t requested_ms = request_.timeout_ms.value_or(context.engine.config.search_timeout);
   int64_t limit_ms = task == nullptr ? kUnslicedMillisMax : kTimeoutMillisMax;
   // A timeout of 0 asks for the longest time. A deletion always gets that, because it could
   // otherwise stop with a part of the documents deleted.
-  if (requested_ms > 0 && query_call_.purpose != Purpose::kDeletion) {
-    limit_ms = std::min(limit_ms, requested_ms);
-  }
-  deadline_ns_ = context.scheduler.now_ns() + limit_ms * kNanosPerMilli;
+  if (requested_ms > 0 && !options.deletes) limit_ms = std::min(limit_ms, requested_ms);
+  deadline_ns_ = begin_ns_ + limit_ms * kNanosPerMilli;
+  if (is_parsed) Begin();
 }
 
-void Coordinator::Begin(Args words) {
+bool Coordinator::Parse(Args words) {
   const Config& config = context_.engine.config;
   absl::StatusOr<Request> request = ParseRequest(
       query_call_.kind, words, index_->updater().definition(), &FindFunction,
       {.default_dialect = query_call_.default_dialect,
        .search_results_max = static_cast<uint64_t>(config.search_max_search_results),
        .aggregate_results_max = static_cast<uint64_t>(config.search_max_aggregate_results)});
-  if (!request.ok()) return status_.Update(request.status());
-  request_ = *std::move(request);
+  if (request.ok() && request->cursor && options_.profiles)
+    request = absl::InvalidArgumentError("FT.PROFILE does not support cursors");
+  status_.Update(request.status());
+  if (request.ok()) request_ = *std::move(request);
+  if (options_.profiles) parsed_ns_ = context_.scheduler.now_ns();
+  return status_.ok();
+}
+
+void Coordinator::Begin() {
   query_call_.purpose = options_.deletes ? Purpose::kDeletion : Purpose::kResults;
   query_call_.digest = index_->digest();
   query_call_.statistics.clear();
@@ -72,10 +99,11 @@ void Coordinator::Begin(Args words) {
                                                        .request = request_,
                                                        .assignment = all_slots_,
                                                        .task = task_,
+                                                       .deadline_ns = deadline_ns_,
                                                        .is_only_pass = true});
 }
 
-// FT.ALTER replaces an index with a new one of the same name. A request continues on that one.
+// FT.ALTER has changed the index, or a new one has taken its name. The request continues on that.
 void Coordinator::RestartWithNewDefinition() {
   pass_.reset();
   round_.reset();
@@ -88,12 +116,26 @@ void Coordinator::RestartWithNewDefinition() {
     return status_.Update(NoSuchIndex(name));
   }
   index_ = std::move(next);
-  Begin(std::vector<std::string_view>(query_call_.words.begin(), query_call_.words.end()));
+  SetOwnOptions({});
+  if (Parse(std::vector<std::string_view>(query_call_.words.begin(), query_call_.words.end())))
+    Begin();
+}
+
+void Coordinator::SetOwnOptions(Args options) {
+  query_call_.words.resize(client_words_);
+  query_call_.words.insert(query_call_.words.end(), options.begin(), options.end());
 }
 
 // A deletion first asks for results, so that it removes nothing while a shard is missing.
 void Coordinator::BeginFirstRound() {
-  BeginRound(NeedsStatistics(request_) ? Purpose::kStatistics : Purpose::kResults);
+  if (NeedsStatistics(request_)) return BeginRound(Purpose::kStatistics);
+  BeginResultsRound();
+}
+
+void Coordinator::BeginResultsRound() {
+  request_.finds_offset = IsDeepPage(request_);
+  if (request_.finds_offset) SetOwnOptions({kFindOffsetOption});
+  BeginRound(Purpose::kResults);
 }
 
 void Coordinator::BeginRound(Purpose purpose) {
@@ -111,14 +153,10 @@ bool Coordinator::Run(Budget& budget) {
     status_ = context_.query_memory.Error();
     return true;
   }
-  if (Gather(budget)) {
+  while (Gather(budget)) {
     if (!merger_) return true;  // The request has failed, or was a deletion.
-    if (merger_->Run(reply_, budget)) {
-      status_ = merger_->status();
-      return true;
-    }
-    // The merger waits for nothing but its next slice.
-    if (task_ != nullptr) task_->Wake();
+    if (!Merge(budget)) break;
+    if (round_ == nullptr) return true;
   }
   // Without a task there is no next slice.
   if (task_ == nullptr || task_->now_ns() >= deadline_ns_) {
@@ -128,6 +166,69 @@ bool Coordinator::Run(Budget& budget) {
   memory_.Set(MemoryUsage());
   task_->WakeAt(deadline_ns_);
   return false;
+}
+
+bool Coordinator::Merge(Budget& budget) {
+  Merger::Extras extras = {.cursors = options_.cursors};
+  if (request_.kind == RequestKind::kHybrid)
+    extras.elapsed_ms = MillisOf(context_.scheduler.now_ns() - begin_ns_);
+  if (!merger_->Run(reply_, extras, budget)) {
+    // The merger waits for nothing but its next slice.
+    if (task_ != nullptr) task_->Wake();
+    return false;
+  }
+  status_ = merger_->status();
+  if (!status_.ok()) return true;
+  if (merger_->offset_rank().empty()) {
+    if (options_.profiles) WrapInProfile();
+    return true;
+  }
+  const std::string rank = merger_->offset_rank();
+  merger_.reset();
+  request_.finds_offset = false;
+  ReplaceOffset(request_, rank);
+  SetOwnOptions({kAfterOption, rank});
+  BeginRound(Purpose::kResults);
+  return true;
+}
+
+std::optional<Coordinator::CursorRows> Coordinator::TakeCursorRows() {
+  if (!request_.cursor) return std::nullopt;
+  ShardResult rows = merger_->TakeRows();
+  merger_.reset();
+  memory_.Set(0);
+  return CursorRows{std::move(request_), std::move(rows)};
+}
+
+void Coordinator::WrapInProfile() {
+  const int64_t end_ns = context_.scheduler.now_ns();
+  OutputBuffer results = std::exchange(output_, {});
+  if (reply_.resp3()) {
+    reply_.Map(2);
+    reply_.Simple("Results");
+  } else {
+    reply_.Array(2);
+  }
+  output_.AppendBuffer(std::move(results));
+  if (reply_.resp3()) reply_.Simple("Profile");
+  reply_.Map(2);
+  reply_.Simple("Shards");
+  reply_.Array(served_calls_.size());
+  const PlanOutline outline = OutlineOfRequest(request_);
+  for (const Coverage::ServedCall& call : served_calls_) {
+    reply_.Map(3);
+    reply_.Simple("Shard ID");
+    reply_.Bulk(call.node.ToHex());
+    WriteTime("Total profile time", call.nanos, reply_);
+    reply_.Simple("Iterators profile");
+    ReplyWithOutline(outline, reply_);
+  }
+  reply_.Simple("Coordinator");
+  reply_.Map(4);
+  WriteTime("Total profile time", end_ns - begin_ns_, reply_);
+  WriteTime("Parsing time", parsed_ns_ - begin_ns_, reply_);
+  WriteTime("Shards time", gathered_ns_ - parsed_ns_, reply_);
+  WriteTime("Merging time", end_ns - gathered_ns_, reply_);
 }
 
 size_t Coordinator::MemoryUsage() const {
@@ -141,7 +242,7 @@ size_t Coordinator::MemoryUsage() const {
 bool Coordinator::Gather(Budget& budget) {
   // The end of a pass or a round may begin another round.
   while (pass_ != nullptr || round_ != nullptr) {
-    if (index_->is_dropped()) {
+    if (index_->is_dropped() || index_->digest() != query_call_.digest) {
       RestartWithNewDefinition();
     } else if (pass_ != nullptr) {
       if (!pass_->Run(budget)) return false;
@@ -161,6 +262,10 @@ void Coordinator::EndPass() {
     return status_.Update(WireStatus("-" + answer.reason));
   // This node has lost a slot or its lease since Begin(). A round finds the new owner, or retries.
   if (answer.outcome != CallOutcome::kServed) return BeginFirstRound();
+  if (options_.profiles) {
+    served_calls_ = {{router_ == nullptr ? slots::NodeId() : router_->self(),
+                      context_.scheduler.now_ns() - parsed_ns_}};
+  }
   std::vector<ShardResult> results;
   results.push_back({std::move(answer.parts)});
   BeginMerge(std::move(results));
@@ -168,9 +273,23 @@ void Coordinator::EndPass() {
 
 void Coordinator::EndRound() {
   const std::unique_ptr<Round> round = std::move(round_);
+  if (request_.finds_offset && !round->coverage().status().ok()) {
+    // An older version refuses the option, but can serve the page in one round. Any other error
+    // recurs there.
+    request_.finds_offset = false;
+    SetOwnOptions({});
+    return BeginRound(Purpose::kResults);
+  }
   status_ = round->coverage().status();
   if (!status_.ok()) return;
+  if (options_.profiles) served_calls_ = round->coverage().served_calls();
   if (options_.deletes && query_call_.purpose == Purpose::kResults) {
+    if (options_.idle_ms_min > 0) {
+      // This node's own time counts again, because a query may have come during the round.
+      index_->MarkUsed(ShortestIdleMillis(round->coverage().TakeResults()));
+      if (index_->IdleMillis() < options_.idle_ms_min)
+        return status_.Update(absl::AbortedError("The index is in use"));
+    }
     // All shards have answered. The deletion itself gets the longest time, as in the constructor.
     deadline_ns_ = task_->now_ns() + kTimeoutMillisMax * kNanosPerMilli;
     return BeginRound(Purpose::kDeletion);
@@ -184,10 +303,11 @@ void Coordinator::EndRound() {
       return status_.Update(absl::DataLossError(kMalformedResult));
   }
   query_call_.statistics = EncodeStatistics(sum);
-  BeginRound(Purpose::kResults);
+  BeginResultsRound();
 }
 
 void Coordinator::BeginMerge(std::vector<ShardResult> results) {
+  if (options_.profiles) gathered_ns_ = context_.scheduler.now_ns();
   if (!options_.deletes) merger_.emplace(request_, std::move(results));
 }
 

@@ -6,6 +6,8 @@
 // which has every slot served once by some node:
 //
 //   - a query has a round for its results, after one for the statistics if text scores need them;
+//   - a deep page has a round without contents, which finds the last row before the page. Each
+//     shard then loads only a page of rows behind that one;
 //   - FT.DROPINDEX DD has a round that only checks the shards, and then one that deletes.
 //
 // Gathering starts over if the index is altered. Engine thread only.
@@ -43,6 +45,15 @@ class Coordinator {
     bool synced = false;   // The client's write safety is `synced` (SAFETY 11).
     bool prefers_replicas = false;
     Protocol protocol = Protocol::kResp2;
+    bool profiles = false;      // The reply is that of FT.PROFILE.
+    CursorCounts cursors = {};  // For FT.INFO.
+    // A deletion fails if a shard has used the index within this time.
+    int64_t idle_ms_min = 0;
+  };
+  // The complete result of a request with WITHCURSOR.
+  struct CursorRows {
+    Request request;
+    ShardResult rows;
   };
 
   // `router` is null on a standalone node. `task` is woken when Run() can continue. It is null if
@@ -56,12 +67,18 @@ class Coordinator {
   int64_t deadline_ns() const { return deadline_ns_; }
   const absl::Status& status() const { return status_; }
   bool has_timed_out() const { return timed_out_; }
+  const std::shared_ptr<LiveIndex>& index() const { return index_; }
+  // After a success, one of these two has the result. The rows are no longer in this account.
+  std::optional<CursorRows> TakeCursorRows();
   OutputBuffer& output() { return output_; }
 
  private:
-  void Begin(Args words);
+  // Returns false after an error.
+  bool Parse(Args words);
+  void Begin();
   void RestartWithNewDefinition();
   void BeginFirstRound();
+  void BeginResultsRound();
   void BeginRound(Purpose purpose);
   // Returns false if it must pause. Otherwise `merger_` exists, unless the request has failed or
   // deletes.
@@ -69,6 +86,11 @@ class Coordinator {
   void EndPass();
   void EndRound();
   void BeginMerge(std::vector<ShardResult> results);
+  // Returns false if it must pause. Otherwise the request has ended, or has a further round.
+  bool Merge(Budget& budget);
+  // Replaces the options that this class has appended to the client's words.
+  void SetOwnOptions(Args options);
+  void WrapInProfile();
   void TimeOut();
   size_t MemoryUsage() const;
 
@@ -80,8 +102,14 @@ class Coordinator {
   std::shared_ptr<LiveIndex> index_;
   const Assignment all_slots_;
   QueryCall query_call_;
+  const size_t client_words_;
   Request request_;
+  const int64_t begin_ns_;
   int64_t deadline_ns_ = 0;
+  // For FT.PROFILE.
+  int64_t parsed_ns_ = 0;
+  int64_t gathered_ns_ = 0;
+  std::vector<Coverage::ServedCall> served_calls_;  // Of the last round.
   OutputBuffer output_;
   Reply reply_;
   // The current stage. At most one of these three exists.

@@ -67,6 +67,7 @@ std::vector<Coverage::Output> Coverage::Advance(int64_t now_ns, const ClusterPic
       if (subquery.state == Subquery::State::kRouted) {
         outputs.push_back({Output::Type::kCall, call, subquery.node, subquery.assignment});
         subquery.state = Subquery::State::kCalled;
+        subquery.called_ns = now_ns;
       } else {
         outputs.push_back({Output::Type::kProbe, call, subquery.node});
       }
@@ -130,18 +131,27 @@ slots::NodeId Coverage::ChooseReplica(const slots::ShardInfo& shard,
   return shard.primary;
 }
 
-void Coverage::OnPart(uint64_t call, std::string bytes) {
+void Coverage::OnPart(uint64_t call, PartFrame part) {
   const auto found = subqueries_.find(call);
   if (found == subqueries_.end() || found->second.state != Subquery::State::kCalled || done())
     return;
-  held_bytes_ += MemoryOf(bytes);
-  found->second.received.parts.push_back(std::move(bytes));
+  Subquery& subquery = found->second;
+  // The next window will lie in the buffers of the link before it arrives here.
+  if (part.ends_window && !std::exchange(subquery.expects_window, true))
+    held_bytes_ += kWindowBytes;
+  held_bytes_ += MemoryOf(part.bytes);
+  subquery.received.parts.push_back(std::move(part.bytes));
+}
+
+void Coverage::EndWindows(Subquery& subquery) {
+  if (std::exchange(subquery.expects_window, false)) held_bytes_ -= kWindowBytes;
 }
 
 void Coverage::OnAnswer(int64_t now_ns, uint64_t call, AnswerFrame frame) {
   const auto found = subqueries_.find(call);
   if (found == subqueries_.end() || found->second.state != Subquery::State::kCalled) return;
   Subquery subquery = std::move(subqueries_.extract(found).mapped());
+  EndWindows(subquery);
   const slots::SlotSet& asked = subquery.assignment.slots;
   Answer& answer = frame.answer;
   switch (answer.outcome) {
@@ -169,6 +179,8 @@ void Coverage::OnAnswer(int64_t now_ns, uint64_t call, AnswerFrame frame) {
 void Coverage::Accept(int64_t now_ns, Subquery subquery, Answer answer) {
   const Assignment& asked = subquery.assignment;
   slots::SlotSet unserved = asked.slots - answer.served;
+  if (!subquery.received.parts.empty())
+    served_calls_.push_back({subquery.node, now_ns - subquery.called_ns});
   if (asked.kind == CallKind::kMoveSource || asked.kind == CallKind::kReplica) {
     // SAFETY 58: this result counts only if the peer answers a second call for the same slots.
     const CallKind second =
@@ -196,6 +208,7 @@ void Coverage::Accept(int64_t now_ns, Subquery subquery, Answer answer) {
 
 void Coverage::Retry(int64_t now_ns, Subquery& subquery, const slots::SlotSet& slots,
                      std::string wait_reason) {
+  EndWindows(subquery);
   for (ShardResult* result : {&subquery.first_result, &subquery.received}) {
     for (const std::string& part : std::exchange(result->parts, {})) held_bytes_ -= MemoryOf(part);
   }

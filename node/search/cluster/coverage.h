@@ -54,11 +54,17 @@ class Coverage {
     Assignment assignment = {};  // For kCall.
   };
 
+  // For FT.PROFILE: a call that has returned a result.
+  struct ServedCall {
+    slots::NodeId node;
+    int64_t nanos;  // From the call to its answer.
+  };
+
   Coverage(const slots::SlotSet& slots, const Options& options);
 
   // Call at the start, after each answer, and at next_step_ns().
   std::vector<Output> Advance(int64_t now_ns, const ClusterPicture& picture);
-  void OnPart(uint64_t call, std::string bytes);
+  void OnPart(uint64_t call, PartFrame part);
   void OnAnswer(int64_t now_ns, uint64_t call, AnswerFrame frame);
   // Cancels all calls.
   std::vector<Output> Abandon();
@@ -66,12 +72,13 @@ class Coverage {
   bool done() const { return subqueries_.empty() || !status_.ok(); }
   const absl::Status& status() const { return status_; }
   int64_t next_step_ns() const;
-  // The memory of the results so far.
+  // The memory of the results so far, and of the windows that are on their way.
   size_t held_bytes() const { return held_bytes_; }
   // Says why a slot is not served yet. REQUIRES: !done().
   std::string DescribeWait(const slots::SlotMap& map) const;
   // REQUIRES: done(), and status() is OK.
   std::vector<ShardResult> TakeResults() { return std::move(results_); }
+  const std::vector<ServedCall>& served_calls() const { return served_calls_; }
 
  private:
   struct Subquery {
@@ -82,6 +89,8 @@ class Coverage {
     slots::NodeId node = {};  // While unrouted, the node that was called last.
     int64_t due_ns = 0;       // The end of the backoff, or the time of the next probe.
     int64_t backoff_ns = 0;   // The wait before this attempt. 0 for the first attempt.
+    int64_t called_ns = 0;
+    bool expects_window = false;                      // `held_bytes_` includes one.
     std::string wait_reason = "it has not answered";  // For the error after a timeout.
     ShardResult received = {};                        // The parts of this call so far.
     ShardResult first_result = {};  // In the second of two calls (CallKind), that of the first.
@@ -91,6 +100,7 @@ class Coverage {
   // Adds a routed subquery for each node that must serve some of the unrouted one's slots.
   void Route(const Subquery& subquery, const ClusterPicture& picture);
   slots::NodeId ChooseReplica(const slots::ShardInfo& shard, const ClusterPicture& picture) const;
+  void EndWindows(Subquery& subquery);
   void Accept(int64_t now_ns, Subquery subquery, Answer answer);
   // Discards what the subquery has received, and adds an unrouted one for `slots`.
   void Retry(int64_t now_ns, Subquery& subquery, const slots::SlotSet& slots,
@@ -100,6 +110,7 @@ class Coverage {
   std::map<uint64_t, Subquery> subqueries_;  // By the number of the call.
   uint64_t last_call_ = 0;
   std::vector<ShardResult> results_;
+  std::vector<ServedCall> served_calls_;
   size_t held_bytes_ = 0;
   absl::Status status_;
 };

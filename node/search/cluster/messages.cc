@@ -32,6 +32,28 @@ void Choice(Reader& in, Enum& value, Enum last) {
   value = static_cast<Enum>(number);
 }
 
+// Protocol 7 knows the kinds up to kInfo. A later kind travels as kInfo with its command's name
+// behind the index's, so that an older node refuses it by that name, and does not drop the frame.
+constexpr std::pair<RequestKind, std::string_view> kNamedKinds[] = {
+    {RequestKind::kHybrid, "FT.HYBRID"}, {RequestKind::kTagValues, "FT.TAGVALS"}};
+
+void NameKind(QueryCall& query_call) {
+  for (const auto& [kind, name] : kNamedKinds) {
+    if (query_call.kind != kind) continue;
+    query_call.kind = RequestKind::kInfo;
+    query_call.words.emplace(query_call.words.begin() + 1, name);
+  }
+}
+
+void RestoreKind(QueryCall& query_call) {
+  for (const auto& [kind, name] : kNamedKinds) {
+    const bool is_named = query_call.words.size() > 1 && query_call.words[1] == name;
+    if (query_call.kind != RequestKind::kInfo || !is_named) continue;
+    query_call.kind = kind;
+    query_call.words.erase(query_call.words.begin() + 1);
+  }
+}
+
 }  // namespace
 
 template <typename Archive>
@@ -92,7 +114,8 @@ void ReadBody(Reader& in, size_t type, Frame::Body& body) {
 
 }  // namespace
 
-std::string EncodeFrame(const Frame& frame) {
+std::string EncodeFrame(Frame frame) {
+  if (auto* call = std::get_if<CallFrame>(&frame.body)) NameKind(call->query_call);
   Writer out;
   out(static_cast<uint8_t>(PubSubTag::kSearch), static_cast<uint8_t>(frame.body.index()),
       frame.id.round, frame.id.call);
@@ -108,6 +131,7 @@ std::optional<Frame> DecodeFrame(std::string_view bytes) {
   in(type, frame.id.round, frame.id.call);
   ReadBody(in, type, frame.body);
   if (!in.Finish("a frame of search").ok()) return std::nullopt;
+  if (auto* call = std::get_if<CallFrame>(&frame.body)) RestoreKind(call->query_call);
   return frame;
 }
 

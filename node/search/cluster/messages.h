@@ -62,7 +62,7 @@ struct QueryCall {
   std::string statistics = {};          // The encoded sum of an earlier round, or empty.
 };
 
-// The state of a node's map and data when it froze its index for a call.
+// The state of a node's map and data when it took its snapshot for a call.
 struct IndexVersion {
   uint64_t map_sequence = 0;
   uint64_t replication_offset = 0;
@@ -102,6 +102,10 @@ struct CallFrame {
 // does not know the call refuses it, which tells the coordinator that a frame was lost.
 struct ProbeFrame {};
 struct CancelFrame {};
+// A call sends about this much ahead of its coordinator, so that it cannot fill the link. The first
+// window is smaller, because only then does the coordinator learn that it must leave room.
+inline constexpr size_t kWindowBytes = size_t{256} << 10;
+inline constexpr size_t kFirstWindowBytes = size_t{32} << 10;
 struct PartFrame {
   std::string bytes;
   bool ends_window = false;  // The shard sends nothing more until it gets a probe.
@@ -118,7 +122,7 @@ struct Frame {
   Body body;
 };
 
-std::string EncodeFrame(const Frame& frame);
+std::string EncodeFrame(Frame frame);
 // Returns nothing for malformed bytes.
 std::optional<Frame> DecodeFrame(std::string_view bytes);
 

@@ -62,8 +62,8 @@ size_t MemoryOfRequest(const QueryCall& query_call) {
 
 size_t ShardPass::MemoryUsage() const {
   return sizeof(*this) + answer_.keys.capacity() * sizeof(std::string) + listed_bytes_ +
-         MemoryOf(answer_.parts) + (lister_ ? lister_->MemoryUsage() : 0) +
-         (job_ ? job_->MemoryUsage() : 0);
+         MemoryOf(answer_.parts) + (snapshot_ ? snapshot_->MemoryUsage() : 0) +
+         (lister_ ? lister_->MemoryUsage() : 0) + (job_ ? job_->MemoryUsage() : 0);
 }
 
 bool ShardPass::Run(Budget& budget) {
@@ -90,6 +90,7 @@ bool ShardPass::RunPhase(Budget& budget) {
     case Phase::kAwaitingReplicas:
       return AwaitReplicas();
     case Phase::kWaiting:
+      return AwaitAdmission(budget);
     case Phase::kDone:
       break;
   }
@@ -100,41 +101,68 @@ std::string_view ShardPass::DescribeWait() const {
   if (phase_ == Phase::kAwaitingReplicas) return "the replicas have not acknowledged the data";
   if (phase_ != Phase::kWaiting) return "the query takes too long";
   if (in_.index.updater().LacksMemory()) return "the index does not fit into maxmemory";
-  return in_.index.updater().is_scanning() ? "the index is still being built" : "the index is busy";
+  if (in_.index.updater().is_scanning()) return "the index is still being built";
+  return fields_read() > in_.index.updater().complete_fields()
+             ? "the fields that FT.ALTER has added are still being indexed"
+             : "the index is busy";
 }
 
 bool ShardPass::Enter(Budget& budget) {
-  if (in_.index.is_dropped()) return Abort(CallOutcome::kRefused, "the index has changed");
+  if (in_.index.is_dropped() || in_.index.digest() != in_.query_call.digest)
+    return Abort(CallOutcome::kRefused, "the index has changed");
   // A build can take long, and the coordinator can ask the primary instead.
   if (in_.assignment.kind == CallKind::kReplica && in_.index.updater().is_scanning()) {
     return Abort(CallOutcome::kRefused, "the index is still being built");
   }
+  const auto now_ns = [this] { return in_.engine.clock.MonotonicNanos(); };
+  if (in_.request.kind == RequestKind::kInfo && in_.query_call.purpose != Purpose::kDeletion)
+    wait_end_ns_ = now_ns() + std::min(kInfoWaitNanosMax, (in_.deadline_ns - now_ns()) / 2);
   entered_ = true;
-  if (in_.task == nullptr) {
-    in_.index.EnterPreempting(*this, budget);
-  } else {
+  if (in_.task != nullptr) {
     in_.index.Enter(*this, budget);
+  } else if (wait_end_ns_) {
+    const auto has_waited = [&] { return now_ns() >= *wait_end_ns_; };
+    Budget wait(has_waited);
+    in_.index.EnterNow(*this, wait);
+    if (phase_ == Phase::kNew) in_.index.AdmitUnfinished(*this, wait);
+  } else {
+    in_.index.EnterNow(*this, budget);
   }
   if (phase_ != Phase::kNew) return true;  // OnAdmitted() has run already.
   // A node that could serve nothing refuses now, so that the coordinator can look elsewhere.
   if (in_.servable_slots.For(in_.assignment).empty())
     return Abort(CallOutcome::kRefused, kNotServing);
   phase_ = Phase::kWaiting;
-  return false;
+  return AwaitAdmission(budget);
+}
+
+bool ShardPass::AwaitAdmission(Budget& budget) {
+  if (!wait_end_ns_ || in_.engine.loading.active) return false;
+  if (in_.task->now_ns() < *wait_end_ns_) {
+    in_.task->WakeAt(*wait_end_ns_);
+    return false;
+  }
+  in_.index.AdmitUnfinished(*this, budget);
+  return true;
 }
 
 // The index is known to equal the keyspace only during this call, so the slots are chosen here. A
-// slot that arrives later has no documents in the frozen index.
+// slot that arrives later has no documents in the snapshot.
 void ShardPass::OnAdmitted() {
   answer_.served = in_.servable_slots.For(in_.assignment);
   if (in_.is_only_pass && answer_.served != in_.assignment.slots) answer_.served.Clear();
   answer_.version = in_.servable_slots.CurrentVersion();
   scope_ = {.slots = &answer_.served, .excluded_keys = in_.assignment.excluded_keys};
+  snapshot_.emplace(in_.index.updater().index(), SnapshotNeeds(in_.request, scope_));
+  if (wait_end_ns_) {
+    status_ = in_.index.updater().Progress();
+    status_.idle_ms = in_.index.IdleMillis();
+  }
   if (phase_ == Phase::kWaiting) in_.task->Wake();
   phase_ = Phase::kListing;
 }
 
-// The index is about to change, so the pass starts over.
+// The snapshot must end, so the pass starts over.
 void ShardPass::OnPreempted() {
   entered_ = false;
   Release();
@@ -151,7 +179,7 @@ bool ShardPass::ListKeys(Budget& budget) {
   // The target of a move excludes the listed keys. The list has all documents and not only the
   // matches, because text statistics count every document.
   if (deletes || in_.assignment.kind == CallKind::kMoveSource) {
-    if (!lister_) lister_.emplace(in_.index.updater().index(), all_documents_, scope_);
+    if (!lister_) lister_.emplace(*snapshot_, all_documents_, scope_);
     if (!lister_has_matched_) lister_has_matched_ = lister_->Match(budget);
     if (!lister_has_matched_) return false;
     answer_.keys.reserve(lister_->count());
@@ -162,7 +190,7 @@ bool ShardPass::ListKeys(Budget& budget) {
     if (!lister_->Visit(nullptr, budget, add)) return false;
   }
   if (deletes) {
-    Release();  // The list is all that a deletion needs, so the index can follow it.
+    Release();  // The list is all that a deletion needs.
     phase_ = Phase::kDeleting;
   } else {
     phase_ = Phase::kReading;
@@ -177,7 +205,8 @@ bool ShardPass::Read(Budget& budget) {
         !AddStatistics(in_.query_call.statistics, &summed.emplace())) {
       return Abort(CallOutcome::kFailed, "ERR The statistics of a search are malformed");
     }
-    job_.emplace(in_.request, in_.index.updater().index(), scope_, std::move(summed));
+    job_.emplace(in_.request, *snapshot_, scope_, std::move(summed));
+    job_->set_status(status_);
     if (in_.is_only_pass) job_->AssumeOnlyShard();
   }
   if (in_.query_call.purpose == Purpose::kStatistics) {
@@ -185,8 +214,8 @@ bool ShardPass::Read(Budget& budget) {
     answer_.parts.push_back(EncodeStatistics(job_->statistics()));
     return Finish();
   }
-  const auto find = [&](std::string_view key) {
-    return Find(HashKey(in_.engine.keyspace, key), budget);
+  const auto find = [&](std::string_view key, const Query& query) {
+    return Find(HashKey(in_.engine.keyspace, key), query, budget);
   };
   const bool done = job_->Run(find, in_.engine.now_ms, budget);
   // The check follows every slice, because slots move only between slices.
@@ -244,30 +273,32 @@ bool ShardPass::AwaitReplicas() {
   return true;
 }
 
-const Entry* ShardPass::Find(const HashedKey& key, Budget& budget) {
+const Entry* ShardPass::Find(const HashedKey& key, const Query& query, Budget& budget) {
   const IndexUpdater& updater = in_.index.updater();
   // FindRaw() leaves an expired key in place, so only a deleted or moved key counts as missing.
   const Entry* entry = std::as_const(in_.engine.keyspace).database(updater.database()).FindRaw(key);
   if (entry == nullptr) slots_of_missing_.push_back(updater.SlotOf(key));
   if (entry == nullptr || entry->IsExpired(in_.engine.now_ms)) return nullptr;
-  return StillMatches(*entry, budget) ? entry : nullptr;
+  return StillMatches(*entry, query, budget) ? entry : nullptr;
 }
 
 // The reply must not show contents that contradict the query. A document that has changed since the
-// freeze is therefore matched again, in a temporary index of its own.
-bool ShardPass::StillMatches(const Entry& entry, Budget& budget) const {
+// snapshot is therefore matched again, in a temporary index of its own.
+bool ShardPass::StillMatches(const Entry& entry, const Query& query, Budget& budget) const {
   constexpr int64_t kRecheckNanos = 20'000;
   const IndexUpdater& updater = in_.index.updater();
-  const Query& query = in_.request.query;
   const UnixMillis now = in_.engine.now_ms;
-  if (query.filter.type == Clause::Type::kAll || updater.IsCurrent()) return true;
+  if (updater.IsCurrent() && snapshot_->is_latest()) return true;
+  if (!updater.PassesFilter(entry, budget)) return false;
+  if (query.filter.type == Clause::Type::kAll) return true;
   budget.Spend(kRecheckNanos / 4);  // Comparing fingerprints is cheaper than indexing.
-  if (updater.index().IsUpToDate(entry, now)) return true;
+  if (snapshot_->IsUpToDate(entry, now)) return true;
   budget.Spend(kRecheckNanos);
   Index alone(updater.definition());
   alone.Update(entry.key(), /*slot=*/0, &entry, now, budget);
   const Scope everywhere;
-  Matcher matcher(alone, query, everywhere);
+  const Snapshot only_entry(alone, {.keys = true, .vectors = true});
+  Matcher matcher(only_entry, query, everywhere);
   // A row cannot pause, so this one document is matched even after the slice has ended.
   while (!matcher.Match(budget)) continue;
   return matcher.count() > 0;
@@ -285,6 +316,7 @@ bool ShardPass::HasLostKeys() {
 void ShardPass::Release() {
   job_.reset();
   lister_.reset();
+  snapshot_.reset();
   lister_has_matched_ = false;
   if (!entered_) return;
   entered_ = false;

@@ -1,11 +1,11 @@
-// This node's work for one call: it freezes the index, decides which slots it serves, and runs the
-// request on them (step 5 of the route in node/search/commands/search.h).
+// This node's work for one call: it takes a snapshot of the index, decides which slots it serves,
+// and runs the request on them (step 5 of the route in node/search/commands/search.h).
 //
-// The freeze stops only the index. Keys can still change or move away before a later slice loads
+// The snapshot holds only the index. Keys can still change or move away before a later slice loads
 // their contents. A changed document is matched again when it is loaded. One that is never loaded
-// counts as it was at the freeze. A missing key counts as deleted if its slot is still served here,
-// and this is not the source of a key-by-key move. Otherwise the pass reports an interruption, and
-// the coordinator retries the slots.
+// counts as it was in the snapshot. A missing key counts as deleted if its slot is still served
+// here, and this is not the source of a key-by-key move. Otherwise the pass reports an
+// interruption, and the coordinator retries the slots.
 //
 // Engine thread only.
 #ifndef SLOTMESH_NODE_SEARCH_CLUSTER_SHARD_PASS_H_
@@ -30,6 +30,9 @@ size_t MemoryOfRequest(const QueryCall& query_call);
 
 class ShardPass final : private IndexReader {
  public:
+  // FT.INFO waits so long for a build, which suffices for a small index. Then it reports progress.
+  static constexpr int64_t kInfoWaitNanosMax = 500'000'000;
+
   // The references must outlive the pass.
   struct Input {
     Engine& engine;
@@ -41,6 +44,7 @@ class ShardPass final : private IndexReader {
     // The task is woken when Run() can continue. Null if the caller runs the pass once, within a
     // command.
     ScheduledTask* task = nullptr;
+    int64_t deadline_ns = 0;  // The caller enforces it.
     // No other result is merged with this one, so the pass serves all its slots or none.
     bool is_only_pass = false;
   };
@@ -68,23 +72,26 @@ class ShardPass final : private IndexReader {
     kDone,
   };
 
+  size_t fields_read() const override { return in_.request.fields_read; }
+  bool searches_vectors() const override { return SnapshotNeeds(in_.request, {}).vectors; }
   void OnAdmitted() override;
   void OnPreempted() override;
 
   // Each returns false if the pass must pause.
   bool RunPhase(Budget& budget);
   bool Enter(Budget& budget);
+  bool AwaitAdmission(Budget& budget);
   bool ListKeys(Budget& budget);
   bool Read(Budget& budget);
   bool DeleteKeys(Budget& budget);
   bool AwaitReplicas();
 
   // Returns the entry of a match, or null if it is gone or no longer matches.
-  const Entry* Find(const HashedKey& key, Budget& budget);
-  bool StillMatches(const Entry& entry, Budget& budget) const;
+  const Entry* Find(const HashedKey& key, const Query& query, Budget& budget);
+  bool StillMatches(const Entry& entry, const Query& query, Budget& budget) const;
   // True if a key that Find() has missed may exist on another node.
   bool HasLostKeys();
-  // Unfreezes the index, and destroys the objects that borrow it.
+  // Ends the snapshot, and destroys the objects that borrow it.
   void Release();
 
   // A phase returns the result of one of these. RetrySoon() pauses, and the others continue.
@@ -95,6 +102,10 @@ class ShardPass final : private IndexReader {
   const Input in_;
   Phase phase_ = Phase::kNew;
   bool entered_ = false;  // The LiveIndex has this pass as a reader, admitted or waiting.
+  // For FT.INFO: when it stops waiting for the index, and the status at the time of the snapshot.
+  std::optional<int64_t> wait_end_ns_;
+  IndexStatus status_;
+  std::optional<Snapshot> snapshot_;
   Answer answer_;
   size_t listed_bytes_ = 0;  // Of the keys in `answer_`, which are too many to sum in each slice.
   Scope scope_;

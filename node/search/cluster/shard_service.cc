@@ -30,12 +30,16 @@ class ShardService::Call final : private ScheduledTask {
 
   // The coordinator has probed the call, so a further window of parts may be sent.
   void OpenWindow() {
-    const bool was_full = window_bytes_ >= kWindowBytes;
+    if (is_window_full()) {
+      window_size_ = kWindowBytes;
+      Wake();
+    }
     window_bytes_ = 0;
-    if (was_full) Wake();
   }
 
  private:
+  bool is_window_full() const { return window_bytes_ >= window_size_; }
+
   void Step(Budget& budget) override {
     if (memory_.is_revoked())
       answer_ = Answer{CallOutcome::kFailed, WireText(service_.context_.query_memory.Error())};
@@ -48,7 +52,10 @@ class ShardService::Call final : private ScheduledTask {
   }
 
   void Pause() {
-    memory_.Set(frame_bytes_ + (answer_ ? MemoryOf(answer_->parts) : pass_->MemoryUsage()));
+    // The parts of the present window may still lie in the buffers of the link.
+    const size_t result_bytes =
+        answer_ ? MemoryOf(answer_->parts) + window_bytes_ : pass_->MemoryUsage();
+    memory_.Set(frame_bytes_ + result_bytes);
     WakeAt(deadline_ns_);
   }
 
@@ -67,10 +74,11 @@ class ShardService::Call final : private ScheduledTask {
   std::optional<Answer> Begin() {
     const SearchContext& context = service_.context_;
     const QueryCall& query_call = frame_.query_call;
+    index_ = context.indexes.Find(static_cast<int>(query_call.database), query_call.words.front());
+    if (index_ != nullptr && query_call.kind != RequestKind::kInfo) index_->MarkUsed();
     if (frame_.assignment.kind == CallKind::kConfirmReplica) {
       return Answer{.served = context.servable_slots.For(frame_.assignment)};
     }
-    index_ = context.indexes.Find(static_cast<int>(query_call.database), query_call.words.front());
     // An edit of an index reaches the members at different times, so a retry may succeed.
     if (index_ == nullptr || index_->digest() != query_call.digest) {
       return Answer{CallOutcome::kRefused,
@@ -80,7 +88,7 @@ class ShardService::Call final : private ScheduledTask {
     const std::vector<std::string_view> words(query_call.words.begin(), query_call.words.end());
     absl::StatusOr<Request> request =
         ParseRequest(query_call.kind, words, index_->updater().definition(), &FindFunction,
-                     {.default_dialect = query_call.default_dialect});
+                     {.default_dialect = query_call.default_dialect, .is_from_coordinator = true});
     if (!request.ok()) return Answer{CallOutcome::kFailed, WireText(request.status())};
     request_ = *std::move(request);
     pass_.emplace(ShardPass::Input{.engine = context.engine,
@@ -89,7 +97,8 @@ class ShardService::Call final : private ScheduledTask {
                                    .query_call = query_call,
                                    .request = request_,
                                    .assignment = frame_.assignment,
-                                   .task = this});
+                                   .task = this,
+                                   .deadline_ns = deadline_ns_});
     return std::nullopt;
   }
 
@@ -99,13 +108,12 @@ class ShardService::Call final : private ScheduledTask {
       return service_.send_(key_.first, {key_.second, std::move(body)});
     };
     while (sent_parts_ < answer_->parts.size()) {
-      if (window_bytes_ >= kWindowBytes) return false;
+      if (is_window_full()) return false;
       std::string& part = answer_->parts[sent_parts_++];
       budget.Spend(static_cast<int64_t>(part.size()));
       window_bytes_ += part.size();
-      const bool ends_window = window_bytes_ >= kWindowBytes;
       // After a lost part the call ends. The coordinator's next probe is refused, and it retries.
-      if (!send(PartFrame{std::move(part), ends_window})) return true;
+      if (!send(PartFrame{std::move(part), is_window_full()})) return true;
       if (budget.ended()) {
         Wake();
         return false;
@@ -129,6 +137,7 @@ class ShardService::Call final : private ScheduledTask {
   std::optional<Answer> answer_;
   size_t sent_parts_ = 0;
   size_t window_bytes_ = 0;  // Sent since the last probe.
+  size_t window_size_ = kFirstWindowBytes;
 };
 
 ShardService::ShardService(const SearchContext& context, Sender send)

@@ -33,8 +33,6 @@ class ShardService {
  public:
   // Further calls are refused, so their coordinators retry.
   static constexpr size_t kCallsMax = 4096;
-  // A call sends about this much ahead of its coordinator, so that it cannot fill the link.
-  static constexpr size_t kWindowBytes = size_t{256} << 10;
 
   // Returns false if the frame is lost.
   using Sender = std::function<bool(const slots::NodeId& to, Frame frame)>;

@@ -23,6 +23,7 @@ constexpr int kShards = 3;
 constexpr int kNodes = 2 * kShards;  // Node n is in shard n / 2.
 constexpr int kTags = 6;
 constexpr int kKeysOfTag = 25;
+constexpr int kDeepOffset = 110;
 
 template <typename Id = slots::NodeId>
 Id IdOf(int number) {
@@ -63,6 +64,7 @@ struct SimMember final : Membership, StandaloneRole {
   std::map<slots::NodeId, std::deque<std::string>> sent;
   SearchNode node{/*has_slots=*/true, this};
   std::unique_ptr<Client> client = node.Connect();
+  int offset = 0;         // Of its query.
   Versions acknowledged;  // When the client sent its query.
 };
 
@@ -97,8 +99,10 @@ class SearchWorld {
     if (!member.acknowledged.empty()) return;
     member.acknowledged = versions_;
     member.client->readonly = Below(3) == 0;
-    member.node.Send(*member.client, StrCat("FT.SEARCH i ", Below(2) == 0 ? "*" : "word",
-                                            " RETURN 1 v LIMIT 0 1000 TIMEOUT 0"));
+    member.offset = Below(4) == 0 ? kDeepOffset : 0;
+    member.node.Send(*member.client,
+                     StrCat("FT.SEARCH i ", Below(2) == 0 ? "*" : "word", " RETURN 1 v LIMIT ",
+                            member.offset, " 1000 TIMEOUT 0"));
   }
 
   void Run() {
@@ -139,7 +143,9 @@ class SearchWorld {
       ASSERT_TRUE(found.emplace(key, version).second) << key;
       ASSERT_TRUE(member.client->readonly || version >= acknowledged.at(key)) << key;
     }
-    ASSERT_EQ(found.size(), versions_.size());
+    // All scores are equal, so the page has the last keys.
+    ASSERT_EQ(found.size(), versions_.size() - member.offset);
+    ASSERT_EQ(found.begin()->first, std::next(versions_.begin(), member.offset)->first);
     ++replies_;
   }
 
@@ -302,7 +308,7 @@ TEST(SearchSimulation, AnErrorNamesTheNodeThatCannotServe) {
 }
 
 TEST(SearchSimulation, ALargeAnswerWaitsForASlowCoordinator) {
-  constexpr size_t kWindow = ShardService::kWindowBytes;
+  constexpr size_t kWindow = kWindowBytes;
   SearchWorld world(1);
   SimMember& asked = world.Primary(1);
   SimMember& other = world.Primary(0);
@@ -314,8 +320,45 @@ TEST(SearchSimulation, ALargeAnswerWaitsForASlowCoordinator) {
   other.node.Settle();
   size_t in_flight = 0;
   for (const std::string& frame : other.sent[asked.self()]) in_flight += frame.size();
-  EXPECT_EQ(in_flight / kWindow, 1);
+  EXPECT_GE(in_flight, kFirstWindowBytes);
+  EXPECT_LT(in_flight, kWindow);
   EXPECT_GT(world.Await(asked).size(), 5 * kWindow);
+}
+
+TEST(SearchSimulation, ADeepPageLoadsNoRowBeforeIt) {
+  SearchWorld world(1);
+  SimMember& asked = world.Primary(1);
+  for (int tag = 0; tag < kTags; ++tag) {
+    SearchNode& owner = world.Primary(tag % kShards).node;
+    for (int key = 0; key < kKeysOfTag; ++key)
+      owner.Call(StrCat("HSET ", KeyOf(tag, key), " v ", tag * kKeysOfTag + key, " big ",
+                        std::string(50'000, 'x')));
+  }
+  // The rows before the page have 7 MB.
+  ASSERT_TRUE(asked.node.test.settings().Set({"search-max-query-memory", "2mb"}).ok());
+  asked.node.Send(*asked.client, "FT.SEARCH i * SORTBY v LIMIT 148 10");
+  EXPECT_TRUE(world.Await(asked).starts_with(":150 {5}23 v 148 "));
+  asked.node.Send(*asked.client, "FT.AGGREGATE i * LOAD 1 big SORTBY 1 @v LIMIT 149 10");
+  EXPECT_TRUE(world.Await(asked).ends_with("x v 149"));
+  asked.node.Send(*asked.client, "FT.SEARCH i * SORTBY v LIMIT 151 10");
+  EXPECT_EQ(world.Await(asked), ":150");
+}
+
+TEST(SearchSimulation, ATemporaryIndexLivesWhileAnyShardUsesIt) {
+  SearchWorld world(1);
+  const auto pass_second = [&] {
+    for (int n = 0; n < kShards; ++n) world.Primary(n).node.test.AdvanceMillis(1000);
+    for (int step = 0; step < 200; ++step) world.Run();
+  };
+  for (int n = 0; n < kShards; ++n) world.Primary(n).node.Define("TEMPORARY 60 SCHEMA v NUMERIC");
+  const Database& keys = world.Primary(1).node.engine.keyspace.database(0);
+  for (int second = 0; second < 150; ++second) {
+    if (second % 20 == 0) world.Primary(2).node.Call(StrCat("HSET ", KeyOf(2, 0), " v 1"));
+    pass_second();
+  }
+  EXPECT_EQ(keys.size(), 2 * kKeysOfTag);
+  for (int second = 0; second < 70; ++second) pass_second();
+  EXPECT_EQ(keys.size(), 0);
 }
 
 TEST(SearchSimulation, AQueryWaitsForEqualDefinitionsAndForSyncedReplicas) {

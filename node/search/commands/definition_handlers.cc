@@ -11,6 +11,7 @@
 #include "node/search/commands/search.h"
 #include "node/search/commands/search_handlers.h"
 #include "node/search/definitions/index_edits.h"
+#include "node/search/execution/document_filter.h"
 #include "node/search/parser/definition_words.h"
 #include "node/search/parser/limits.h"
 #include "slots/base/strings.h"
@@ -76,11 +77,7 @@ void DropAfterDocuments(Engine& engine, SharedChanges* shared, Client& client,
     return client.reply().Error(errors::kReadOnly);
   if (!EditAndReply(engine, shared, client, DropIndex(name))) return;
   // No command is running, so the journal and the client's write offset are updated here.
-  {
-    const JournalScope unit(engine.journal);
-    engine.journal.Append({.database = client.database, .origin = Origin::kClient, .argv = effect});
-  }
-  ++engine.stats.keyspace_changes;
+  JournalDrop(engine, client.database, name);
   client.has_unsent_write = true;
   client.write_offset = engine.journal.offset();
 }
@@ -112,6 +109,13 @@ void RunAliasEdit(CommandContext& ctx, Args args, IndexEdit (*edit)(std::string,
 
 }  // namespace
 
+void JournalDrop(Engine& engine, int database, std::string_view name) {
+  const std::string_view effect[] = {"FT.DROPINDEX", name};
+  const JournalScope unit(engine.journal);
+  engine.journal.Append({.database = database, .origin = Origin::kClient, .argv = effect});
+  ++engine.stats.keyspace_changes;
+}
+
 Flag DefinitionFlags(void* family, const Client& client, Flag row, Args /*args*/) {
   // On the single port, a write creates its database.
   if (static_cast<const SearchFamily*>(family)->shared == nullptr || client.single_port) return row;
@@ -123,6 +127,14 @@ void FtCreate(CommandContext& ctx, Args args) {
   const absl::StatusOr<Definition> definition = ParseDefinition(args.subspan(1));
   if (!definition.ok()) return ctx.reply().Error(definition.status());
   if (!MayEditOrReply(ctx, {}) || !MayUseIndexOrReply(ctx, *definition, AclAccess::kRead)) return;
+  // A temporary index deletes its documents in the end.
+  if (definition->temporary_seconds != 0 &&
+      !MayUseIndexOrReply(ctx, *definition, AclAccess::kWrite))
+    return;
+  if (!definition->filter.empty()) {
+    const DocumentFilter filter(std::make_shared<Definition>(*definition));
+    if (!filter.status().ok()) return ctx.reply().Error(filter.status());
+  }
   // A file or a primary has already accepted the index, so only a client's command is refused.
   if (!IsReplayed(ctx.origin()) && !CanReadDocumentsOrReply(ctx, *definition)) return;
   // The journal gets the stored form, whose meaning does not depend on a build's defaults.
@@ -151,6 +163,18 @@ void FtAliasUpdate(CommandContext& ctx, Args args) { RunAliasEdit(ctx, args, &Up
 
 void FtAliasDel(CommandContext& ctx, Args args) {
   if (MayEditOrReply(ctx, {args[1]})) RunEdit(ctx, DeleteAlias(std::string(args[1])), args);
+}
+
+void FtAliasList(CommandContext& ctx, Args args) {
+  const int database = ctx.client().database;
+  const auto definition = ctx.family<SearchFamily>().catalog.Find(database, args[1]);
+  // As in Redis, an alias does not stand for its index here.
+  if (definition == nullptr || definition->name != args[1])
+    return ctx.reply().Error(NoSuchIndex(args[1]));
+  if (!MayUseIndexOrReply(ctx, *definition, AclAccess::kRead)) return;
+  const IndexRecord& record = ctx.keyspace().index_records().In(database).at(definition->name);
+  ctx.reply().Set(record.aliases.size());
+  for (const std::string& alias : record.aliases) ctx.reply().Bulk(alias);
 }
 
 void FtList(CommandContext& ctx, Args /*args*/) {

@@ -5,6 +5,8 @@
 #ifndef SLOTMESH_NODE_SEARCH_COMMANDS_DEFINITION_HANDLERS_H_
 #define SLOTMESH_NODE_SEARCH_COMMANDS_DEFINITION_HANDLERS_H_
 
+#include <string_view>
+
 #include "node/engine/command_context.h"
 #include "node/registry/command_spec.h"
 
@@ -17,7 +19,11 @@ void FtDrop(CommandContext& ctx, Args args);
 void FtAliasAdd(CommandContext& ctx, Args args);
 void FtAliasUpdate(CommandContext& ctx, Args args);
 void FtAliasDel(CommandContext& ctx, Args args);
+void FtAliasList(CommandContext& ctx, Args args);
 void FtList(CommandContext& ctx, Args args);
+
+// Journals a standalone node's drop of an index while no command runs.
+void JournalDrop(Engine& engine, int database, std::string_view name);
 
 // For the rows that change indexes. In a cluster they write nothing here, so replicas take them.
 Flag DefinitionFlags(void* family, const Client& client, Flag row, Args args);

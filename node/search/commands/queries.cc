@@ -21,7 +21,7 @@ class Queries::PendingQuery final : public ScheduledTask {
   }
 
   // Runs the first slice within the command. Returns false if it has blocked the client.
-  bool Begin(CommandContext& ctx, Args args) {
+  bool Begin(CommandContext& ctx) {
     Client& client = ctx.client();
     bool done = false;
     const auto run = [&](Budget& budget) { done = coordinator_.Run(budget); };
@@ -32,11 +32,12 @@ class Queries::PendingQuery final : public ScheduledTask {
       return true;
     }
     // The coordinator enforces the time limit, so the block needs no deadline. A disconnect wakes
-    // the task, so that Step() frees the query and the index that it has frozen.
+    // the task, so that Step() frees the query and its snapshot.
     ticket_ = blocked().Block(client, BlockedClients::kNoDeadline, /*on_timeout=*/nullptr,
                               /*on_end=*/nullptr, /*on_gone=*/[this] { Wake(); });
     command_ = &ctx.command();
-    args_ = OwnedArgs(args);  // SLOWLOG needs them after the command's buffer is reused.
+    // SLOWLOG needs the arguments after the command's buffer is reused.
+    args_ = OwnedArgs(ctx.engine().running.args);
     handler_micros_ = ElapsedMicros();
     return false;
   }
@@ -79,15 +80,15 @@ class Queries::PendingQuery final : public ScheduledTask {
   int64_t handler_micros_ = 0;
 };
 
-Queries::Queries(const SearchContext& context, CallRouter* router, CommandAccounting& accounting)
-    : context_(context), router_(router), accounting_(accounting) {}
+Queries::Queries(const SearchContext& context, CallRouter* router, Cursors& cursors,
+                 CommandAccounting& accounting)
+    : context_(context), router_(router), cursors_(cursors), accounting_(accounting) {}
 
 Queries::~Queries() = default;
 
-void Queries::Run(CommandContext& ctx, std::shared_ptr<LiveIndex> index, Args args,
+void Queries::Run(CommandContext& ctx, std::shared_ptr<LiveIndex> index, Args words,
                   const Coordinator::Options& options, Continuation then) {
   ++counters_.begun;
-  const Args words = args.subspan(1);
   if (!ctx.may_block()) {
     // A transaction, a script or a module needs the reply now, so the query gets one long slice.
     Coordinator coordinator(context_, router_, /*task=*/nullptr, std::move(index), words, options);
@@ -99,7 +100,7 @@ void Queries::Run(CommandContext& ctx, std::shared_ptr<LiveIndex> index, Args ar
     return ctx.reply().Error("TRYAGAIN Too many queries are waiting on this node");
   auto query =
       std::make_unique<PendingQuery>(*this, std::move(index), words, options, std::move(then));
-  if (query->Begin(ctx, args)) return;
+  if (query->Begin(ctx)) return;
   const PendingQuery* const key = query.get();
   waiting_[key] = std::move(query);
 }
@@ -110,6 +111,8 @@ void Queries::Finish(Client& client, Coordinator& coordinator, const Continuatio
   if (coordinator.has_timed_out()) ++counters_.timed_out;
   if (!coordinator.status().ok()) return client.reply().Error(coordinator.status());
   if (then != nullptr) return then(client);
+  if (std::optional<Coordinator::CursorRows> result = coordinator.TakeCursorRows())
+    return cursors_.Open(coordinator.index(), *std::move(result), client.reply());
   OutputBuffer& output = coordinator.output();
   // A reply in one piece is copied. A longer one hands over its buffers.
   const std::string_view first = output.contiguous();

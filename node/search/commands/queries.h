@@ -17,6 +17,7 @@
 #include "node/dispatch/command_accounting.h"
 #include "node/engine/command_context.h"
 #include "node/search/cluster/coordinator.h"
+#include "node/search/commands/cursors.h"
 
 namespace slotmesh::node::search {
 
@@ -33,11 +34,12 @@ class Queries {
   };
 
   // `router` is null on a standalone node.
-  Queries(const SearchContext& context, CallRouter* router, CommandAccounting& accounting);
+  Queries(const SearchContext& context, CallRouter* router, Cursors& cursors,
+          CommandAccounting& accounting);
   ~Queries();
 
-  // `args[1]` is the index's name. REQUIRES: `then` is set exactly if the request deletes.
-  void Run(CommandContext& ctx, std::shared_ptr<LiveIndex> index, Args args,
+  // The words start with the index's name. REQUIRES: `then` is set exactly if the request deletes.
+  void Run(CommandContext& ctx, std::shared_ptr<LiveIndex> index, Args words,
            const Coordinator::Options& options, Continuation then = nullptr);
 
   // For the node's shutdown. The blocked clients get no reply.
@@ -53,6 +55,7 @@ class Queries {
 
   const SearchContext context_;
   CallRouter* const router_;
+  Cursors& cursors_;
   CommandAccounting& accounting_;
   absl::flat_hash_map<const PendingQuery*, std::unique_ptr<PendingQuery>> waiting_;
   Counters counters_;

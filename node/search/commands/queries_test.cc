@@ -1,11 +1,14 @@
 #include "node/search/commands/queries.h"
 
+#include <algorithm>
+#include <cstring>
 #include <memory>
 #include <random>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "gmock/gmock.h"
 #include "gossip/sim/seeds.h"
 #include "gtest/gtest.h"
 #include "node/search/commands/testing/search_node.h"
@@ -84,6 +87,60 @@ TEST(UpdatedIndex, EqualsAScanAfterAnyChanges) {
   }
 }
 
+std::string RandomDocument(std::mt19937& random) {
+  const auto word = [&] { return StrCat("w", random() % 300); };
+  const auto letter = [&] { return std::string(1, static_cast<char>('A' + random() % 58)); };
+  return StrCat(" t ", word(), ",", word(), ",common,", word(), " n ", random() % 1000, " g ",
+                word(), " p 1.", random() % 100, ",2 f ", letter(), letter(), " h ", letter(),
+                letter());
+}
+
+// Each query runs once on the idle node, and then again while the documents are rewritten.
+TEST(UpdatedIndex, AQueryAnswersAsOfItsBeginningWhateverIsWrittenMeanwhile) {
+  constexpr int kDocuments = 2000;
+  const std::string queries[] = {
+      "FT.SEARCH i *1* NOCONTENT WITHSCORES LIMIT 0 50",
+      "FT.SEARCH i common,w1*|w2* NOCONTENT WITHSCORES SCORER DISMAX SLOP 0 LIMIT 0 50",
+      "FT.SEARCH i @n:[100,900] NOCONTENT SORTBY n LIMIT 0 2000",
+      "FT.SEARCH i @p:[1.5,2,40,km] NOCONTENT LIMIT 0 50",
+      "FT.SEARCH i *2* INKEYS 6 d1 d2 d3 d4 d5 d6 NOCONTENT WITHSCORES",
+      "FT.SEARCH i *=>[KNN\t20@f$v] NOCONTENT PARAMS 2 v aa DIALECT 2",
+      "FT.SEARCH i *=>[KNN\t20@h$v\tEF_RUNTIME\t60] NOCONTENT PARAMS 2 v aa DIALECT 2",
+      "FT.AGGREGATE i * GROUPBY 1 @g REDUCE SUM 1 @n",
+      "FT.TAGVALS i g"};
+  const sim::Seeds seeds = sim::Seeds::FromEnvironment(2);
+  for (uint64_t seed = seeds.first; seed < seeds.end(); ++seed) {
+    std::mt19937 random(seed);
+    SearchNode node;
+    const std::string vector = " TYPE UINT8 DIM 2 DISTANCE_METRIC L2";
+    node.Define(StrCat("SCHEMA t TEXT n NUMERIC g TAG SORTABLE p GEO f VECTOR FLAT 6", vector,
+                       " h VECTOR HNSW 10 M 6 EF_CONSTRUCTION 40", vector));
+    for (int i = 0; i < kDocuments; ++i) node.Call(StrCat("HSET d", i, RandomDocument(random)));
+    const std::unique_ptr<Client> reader = node.Connect();
+    for (const std::string& query : queries) {
+      node.Settle();
+      const std::string expected = node.Call(query);
+      ASSERT_NE(expected[0], '-') << expected;
+      node.Send(*reader, query);
+      ASSERT_TRUE(reader->waits()) << query;
+      while (reader->waits()) {
+        for (int i = 0; i < 100; ++i) {
+          const std::string key = StrCat(" d", random() % (i < 3 ? 7 : kDocuments));
+          const std::string lines[] = {"DEL" + key, StrCat("HSET", key, " n ", i),
+                                       "HSET" + key + RandomDocument(random),
+                                       "HSET" + key + RandomDocument(random)};
+          node.Call(lines[random() % std::size(lines)]);
+        }
+        node.Turn();
+      }
+      ASSERT_EQ(node.Await(*reader), expected) << "seed " << seed << ": " << query;
+    }
+    node.Settle();
+    EXPECT_EQ(node.family.indexes.Count().unlinked_vectors, 0);
+    EXPECT_FALSE(node.family.indexes.Find(0, "i")->updater().index().has_pinned_garbage());
+  }
+}
+
 class QueriesTest : public testing::Test {
  protected:
   QueriesTest() {
@@ -142,13 +199,85 @@ TEST_F(QueriesTest, AFullQueueTurnsIntoAScan) {
   EXPECT_EQ(node_.Call(kCountAll), ":999");
 }
 
-TEST_F(QueriesTest, ARequestThatCannotWaitRestartsTheReaders) {
+TEST_F(QueriesTest, ARequestThatCannotWaitLeavesTheReadersAlone) {
   node_.Send(*client_, kLoadAll);
   Write(1);
   Client script(0, nullptr);
   node_.Send(script, kCountAll);
   EXPECT_EQ(node_.Await(script), ":1001");
-  EXPECT_TRUE(node_.Await(*client_).starts_with(":1001 "));
+  EXPECT_TRUE(node_.Await(*client_).starts_with(":1000 "));
+}
+
+TEST_F(QueriesTest, ALookupOvertakesManyLongQueriesAndSeesTheWritesBeforeIt) {
+  Write(9000);
+  node_.Settle();
+  std::vector<std::unique_ptr<Client>> reports;
+  while (reports.size() < 2 * Scheduler::kLongQueriesRunningMax)
+    node_.Send(*reports.emplace_back(node_.Connect()), "FT.SEARCH i * LIMIT 0 10000 TIMEOUT 0");
+  // After these turns, all of them count as long.
+  for (size_t i = 0; i <= reports.size() * (Scheduler::kShortQuerySlicesMax + 1); ++i) node_.Turn();
+  for (int round = 0; round < 5; ++round) {
+    node_.Call(StrCat("HSET d5 n v", round));
+    node_.Send(*client_, StrCat("FT.SEARCH i @n:{v", round, "} NOCONTENT"));
+    for (int turn = 0; client_->waits(); ++turn, node_.Turn()) ASSERT_LT(turn, 5);
+    EXPECT_EQ(node_.Await(*client_), ":1 d5");
+  }
+  for (const auto& report : reports) {
+    EXPECT_TRUE(report->waits());
+    node_.test.Forget(*report);
+  }
+  node_.Settle();
+}
+
+TEST_F(QueriesTest, AfterAlterOnlyTheQueriesOfTheNewFieldsWait) {
+  node_.Call("HSET d7 m 5 t word");
+  node_.Call("HSET d8 m word");
+  node_.Settle();
+  ASSERT_EQ(node_.Call("FT.ALTER i SCHEMA ADD m NUMERIC t TEXT SORTABLE g TAG INDEXMISSING"),
+            "+OK");
+  node_.Send(*client_, "FT.SEARCH i @m:[5,5] NOCONTENT");
+  EXPECT_EQ(node_.Call("FT.SEARCH i @n:{1} LIMIT 0 0").size(), std::strlen(":1000"));
+  EXPECT_TRUE(client_->waits());
+  EXPECT_EQ(node_.Await(*client_), ":1 d7");
+  EXPECT_EQ(node_.Call("FT.SEARCH i word SCORER TFIDF SORTBY t NOCONTENT"), ":1 d7");
+  EXPECT_EQ(node_.Call("FT.SEARCH i ismissing(@g) LIMIT 0 0 DIALECT 2"), ":999");
+}
+
+TEST_F(QueriesTest, AlterIndexesOnlyTheDocumentsThatHaveANewField) {
+  node_.Call("HSET d7 t word");
+  node_.Call("FT.ALTER i SCHEMA ADD t TEXT SORTABLE");
+  EXPECT_EQ(node_.Call("FT.SEARCH i * SCORER TFIDF WITHSCORES SORTBY t LIMIT 0 2 NOCONTENT"),
+            ":1000 d7 1 d0 1");
+  // A document that is indexed again leaves its old record behind.
+  EXPECT_THAT(node_.Call("FT.INFO i"), testing::HasSubstr("num_records :1002 "));
+}
+
+TEST_F(QueriesTest, InfoShowsTheProgressOfALongBuild) {
+  Write(30'000);
+  node_.Define("SCHEMA n TAG");
+  const std::string info = node_.Call("FT.INFO i");
+  EXPECT_THAT(info, testing::HasSubstr("+indexing :1 +percent_indexed 0."));
+  node_.Settle();
+  EXPECT_THAT(node_.Call("FT.INFO i"), testing::HasSubstr("+indexing :0 +percent_indexed 1 "));
+}
+
+TEST_F(QueriesTest, GarbageStaysBoundedWhileQueriesOfAllAgesRun) {
+  const std::string padding(2000, 'x');
+  std::vector<std::unique_ptr<Client>> reports;
+  uint64_t peak = 0;
+  for (int round = 0; round < 24; ++round) {
+    node_.Send(*reports.emplace_back(node_.Connect()), "FT.SEARCH i * LIMIT 0 1000 TIMEOUT 0");
+    for (int i = 0; i < 1000; ++i) node_.Call(StrCat("HSET d", i, " n ", round, "-", i, padding));
+    // This takes no turn of the loop, so the reports stand still.
+    Client script(0, nullptr);
+    node_.Send(script, kCountAll);
+    node_.Turn();
+    peak = std::max(peak, node_.family.indexes.bytes().uncounted);
+  }
+  EXPECT_LT(peak, 5 * node_.family.indexes.bytes().counted + (16 << 20));
+  for (const auto& report : reports) EXPECT_TRUE(node_.Await(*report).starts_with(":1000 "));
+  node_.Settle();
+  EXPECT_LE(node_.family.indexes.bytes().uncounted, node_.family.indexes.bytes().counted);
 }
 
 TEST_F(QueriesTest, ADocumentThatChangesDuringAQueryIsShownIfItStillMatches) {

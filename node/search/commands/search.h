@@ -17,8 +17,8 @@
 // On each shard:
 //   4. The ShardService (cluster/shard_service.h) parses the arguments again.
 //   5. A ShardPass (cluster/shard_pass.h) waits until the LiveIndex (local/live_index.h) has
-//      indexed all earlier writes, and freezes it. ServableSlots (cluster/servable_slots.h) then
-//      decides for which slots this node may answer.
+//      indexed all earlier writes, and takes a Snapshot (indexes/snapshot.h) of it. ServableSlots
+//      (cluster/servable_slots.h) then decides for which slots this node may answer.
 //   6. A ShardJob (execution/shard_job.h) lets the Matcher (matching/matcher.h) find and score the
 //      documents of those slots. It keeps the best rows, and loads their contents from the keys.
 //
@@ -28,9 +28,9 @@
 //      the target answers without those keys. Both results count, or neither does.
 //   8. The Merger (execution/merger.h) merges the shards' rows and writes the reply.
 //
-// FT.AGGREGATE and FT.INFO take the same route. If the reply depends on text scores, an earlier
-// round sums the shards' word counts, so that all shards score alike. docs/internals/search.md
-// explains why the result is exact.
+// FT.AGGREGATE, FT.HYBRID, FT.TAGVALS and FT.INFO take the same route. If the reply depends on text
+// scores, an earlier round sums the shards' word counts, so that all shards score alike.
+// docs/internals/search.md explains why the result is exact.
 //
 // Engine thread only. Queries run in the short *slices* of the Scheduler (local/scheduler.h). In a
 // transaction or script, a query gets one long slice, and fails if it needs another node.
@@ -44,6 +44,7 @@
 #include "node/engine/shared_changes.h"
 #include "node/registry/command_spec.h"
 #include "node/search/cluster/call_router.h"
+#include "node/search/commands/index_expiry.h"
 #include "node/search/commands/queries.h"
 #include "node/search/definitions/index_catalog.h"
 #include "node/search/local/local_indexes.h"
@@ -74,7 +75,9 @@ struct SearchFamily {
         context{deps.engine, scheduler, indexes, servable_slots, query_memory},
         router(deps.cluster == nullptr ? nullptr
                                        : std::make_unique<CallRouter>(context, *deps.cluster)),
-        queries(context, router.get(), deps.accounting) {}
+        cursors(context),
+        queries(context, router.get(), cursors, deps.accounting),
+        expiry(context, router.get(), deps.shared, deps.log) {}
 
   SharedChanges* shared;  // Commits edits of indexes in a cluster. Null on a standalone node.
   IndexCatalog catalog;
@@ -84,7 +87,9 @@ struct SearchFamily {
   QueryMemory query_memory;
   SearchContext context;
   std::unique_ptr<CallRouter> router;  // Null on a standalone node.
+  Cursors cursors;
   Queries queries;
+  IndexExpiry expiry;
 };
 
 // The handlers expect a SearchFamily as their family's state.

@@ -13,7 +13,14 @@ namespace slotmesh::node::search {
 
 void FtSearch(CommandContext& ctx, Args args);
 void FtAggregate(CommandContext& ctx, Args args);
+void FtHybrid(CommandContext& ctx, Args args);
+void FtTagValues(CommandContext& ctx, Args args);
 void FtInfo(CommandContext& ctx, Args args);
+void FtProfile(CommandContext& ctx, Args args);
+void FtCursor(CommandContext& ctx, Args args);
+void FtExplain(CommandContext& ctx, Args args);
+void FtExplainCli(CommandContext& ctx, Args args);
+void FtConfig(CommandContext& ctx, Args args);
 // For the commands of RediSearch that the built-in search lacks.
 void FtUnsupported(CommandContext& ctx, Args args);
 

@@ -76,6 +76,17 @@ IndexEdit DropIndex(std::string name) {
   };
 }
 
+IndexEdit DropIfUnchanged(Definition definition) {
+  return [definition = std::move(definition)](DatabaseIndexes& indexes) -> absl::Status {
+    const auto found = indexes.find(definition.name);
+    if (found == indexes.end()) return WireStatus(kUnknownIndex);
+    ASSIGN_OR_RETURN(const Definition present, DefinitionOf(found->second));
+    if (present != definition) return WireStatus(kUnknownIndex);
+    indexes.erase(found);
+    return absl::OkStatus();
+  };
+}
+
 IndexEdit AddAlias(std::string alias, std::string index) {
   return [alias = std::move(alias), index = std::move(index)](DatabaseIndexes& indexes) {
     return InsertAlias(indexes, alias, index);

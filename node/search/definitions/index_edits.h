@@ -20,6 +20,8 @@ IndexEdit CreateIndex(const Definition& definition);
 IndexEdit AlterIndex(std::vector<std::string> words);
 // Also removes the index's aliases.
 IndexEdit DropIndex(std::string name);
+// Refuses if the index was altered, or another one has taken its name.
+IndexEdit DropIfUnchanged(Definition definition);
 
 IndexEdit AddAlias(std::string alias, std::string index);
 // Adds the alias, or takes it from another index.

@@ -5,7 +5,10 @@ load("//bazel:optimisation.bzl", "COLD")
 
 cc_folder(
     name = "execution",
-    levels = {"index_info.cc": COLD},
+    levels = {
+        "explain.cc": COLD,
+        "index_info.cc": COLD,
+    },
     deps = [
         "//node/data",
         "//node/json",

@@ -48,8 +48,12 @@ std::partial_ordering OrderOf(const Cell& a, const Cell& b, FirstError& error) {
 template <typename Operator>
 Cell Arithmetic(const Cell& a, const Cell& b, FirstError& error, Operator compute) {
   if (a.is_null() || b.is_null()) return {};
-  const double x = RequiredNumber(a, error);
-  const double y = RequiredNumber(b, error);
+  // As in RediSearch, the empty text counts as 0.
+  const auto number_of = [&](const Cell& cell) {
+    return cell.type == Cell::Type::kText && cell.text.empty() ? 0 : RequiredNumber(cell, error);
+  };
+  const double x = number_of(a);
+  const double y = number_of(b);
   return Cell::Number(compute(x, y));
 }
 
@@ -228,15 +232,17 @@ constexpr uint64_t kMinuteSeconds = 60;
 constexpr uint64_t kHourSeconds = 60 * kMinuteSeconds;
 constexpr uint64_t kDaySeconds = 24 * kHourSeconds;
 
+constexpr int64_t kStartOfYear1 = -62'135'596'800;
+constexpr int64_t kStartOfYear10000 = 253'402'300'800;
+
 // Nothing for a time before 1970 or after 9999. The functions then give null.
 std::optional<uint64_t> ToUnixSeconds(const Cell& cell) {
-  constexpr uint64_t kStartOfYear10000 = 253'402'300'800;
   const std::optional<uint64_t> seconds = ToCount(Cell::Number(ToNumber(cell).value_or(-1)));
   if (!seconds || *seconds >= kStartOfYear10000) return std::nullopt;
   return seconds;
 }
 
-std::tm CalendarOf(uint64_t seconds) {
+std::tm CalendarOf(int64_t seconds) {
   const auto time = static_cast<std::time_t>(seconds);
   std::tm calendar = {};
   gmtime_r(&time, &calendar);
@@ -276,12 +282,13 @@ Cell ParsedTime(ConstRow operands, Workspace&) {
   return Cell::Number(static_cast<double>(timegm(&calendar) - offset));
 }
 
-// The operands are a time and an optional format.
+// The operands are a time and an optional format. As in RediSearch, this function alone also takes
+// a time before 1970.
 Cell FormattedTime(ConstRow operands, Workspace& workspace) {
   constexpr size_t kTextBytesMax = 1024;
-  const std::optional<uint64_t> seconds = ToUnixSeconds(operands[0]);
-  if (!seconds) return {};
-  const std::tm calendar = CalendarOf(*seconds);
+  const double seconds = ToNumber(operands[0]).value_or(NAN);
+  if (!(seconds >= kStartOfYear1 && seconds < kStartOfYear10000)) return {};
+  const std::tm calendar = CalendarOf(static_cast<int64_t>(seconds));
   const std::string format(operands.size() > 1 ? operands[1].text : "%FT%TZ");
   char text[kTextBytesMax];
   const size_t size = std::strftime(text, sizeof(text), format.c_str(), &calendar);

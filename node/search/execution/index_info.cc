@@ -1,11 +1,14 @@
 #include "node/search/execution/index_info.h"
 
+#include <algorithm>
 #include <array>
 #include <cmath>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "node/resp/args.h"
+#include "node/search/parser/limits.h"
 #include "node/search/parser/schema.h"
 
 namespace slotmesh::node::search {
@@ -57,15 +60,27 @@ class InfoMap {
 
 struct SummedStats : IndexStats {
   double bytes = 0;
+  IndexStatus status = {.idle_ms = INT64_MAX};
 };
+
+// Reads the second record of WriteIndexStats(). An older version sends none, and answers only once
+// its index is complete.
+void AddStatus(ResultReader& reader, IndexStatus& sum) {
+  std::array<Cell, 3> record;
+  reader.Next(absl::MakeSpan(record));
+  const auto& [keys, pending_keys, idle_ms] = record;
+  sum.keys += ToCount(keys).value_or(0);
+  sum.pending_keys += ToCount(pending_keys).value_or(0);
+  sum.idle_ms = std::min(sum.idle_ms, static_cast<int64_t>(ToCount(idle_ms).value_or(0)));
+}
 
 SummedStats SumStats(absl::Span<ResultReader> readers) {
   SummedStats sum;
   for (ResultReader& reader : readers) {
     sum.documents += reader.matches();
-    // The record of WriteIndexStats().
+    // The first record of WriteIndexStats(). It stays null if it is missing.
     std::array<Cell, 7> record;
-    if (!reader.Next(absl::MakeSpan(record))) continue;
+    reader.Next(absl::MakeSpan(record));
     const auto& [bytes, terms, records, unlinked, failures, error, error_key] = record;
     sum.bytes += bytes.number;
     sum.terms += ToCount(terms).value_or(0);
@@ -73,9 +88,11 @@ SummedStats SumStats(absl::Span<ResultReader> readers) {
     sum.unlinked_vectors += ToCount(unlinked).value_or(0);
     sum.failures += ToCount(failures).value_or(0);
     // Errors have no times. The greatest key wins, so the order of the answers does not matter.
-    if (error.text.empty() || error_key.text < sum.last_error_key) continue;
-    sum.last_error = error.text;
-    sum.last_error_key = error_key.text;
+    if (!error.text.empty() && error_key.text >= sum.last_error_key) {
+      sum.last_error = error.text;
+      sum.last_error_key = error_key.text;
+    }
+    AddStatus(reader, sum.status);
   }
   return sum;
 }
@@ -84,11 +101,14 @@ void DescribeKeys(const Definition& definition, Reply& reply) {
   InfoMap map(reply);
   map["key_type"].Simple(definition.on_json ? "JSON" : "HASH");
   map.Texts("prefixes", definition.prefixes);
+  if (!definition.filter.empty()) map["filter"].Bulk(definition.filter);
   if (definition.language != Definition().language)
     map["default_language"].Simple(definition.language);
   map["default_score"].Double(definition.default_score);
   if (!definition.score_field.empty()) map["score_field"].Bulk(definition.score_field);
   map["indexes_all"].Simple("false");
+  // RediSearch omits this, although it decides whether the documents last.
+  if (definition.temporary_seconds != 0) map.Count("temporary", definition.temporary_seconds);
 }
 
 void DescribeVectors(const VectorOptions& vector, InfoMap& map) {
@@ -133,6 +153,21 @@ void DescribeSizes(const SummedStats& sum, InfoMap& map) {
   map.ZeroNumbers({"bytes_per_record_avg", "offsets_per_term_avg", "offset_bits_per_record_avg"});
 }
 
+void DescribeProgress(const IndexStatus& status, InfoMap& map) {
+  const auto pending = static_cast<double>(status.pending_keys);
+  map.Count("indexing", pending > 0 ? 1 : 0);
+  // Despite its name, it is a fraction.
+  map["percent_indexed"].Double(1 - pending / std::max({1.0, pending, 1.0 * status.keys}));
+}
+
+void DescribeCursors(const CursorCounts& cursors, Reply& reply) {
+  InfoMap map(reply);
+  map.Count("global_idle", cursors.of_node);  // A read never pauses, so all cursors are idle.
+  map.Count("global_total", cursors.of_node);
+  map.Count("index_capacity", kCursorsOfIndexMax);
+  map.Count("index_total", cursors.of_index);
+}
+
 void DescribeErrors(const SummedStats& sum, Reply& reply) {
   InfoMap map(reply);
   map.Count("indexing failures", sum.failures);
@@ -143,34 +178,45 @@ void DescribeErrors(const SummedStats& sum, Reply& reply) {
 
 }  // namespace
 
-void WriteIndexStats(const Index& index, ResultWriter& writer) {
+void WriteIndexStats(const Index& index, const IndexStatus& status, ResultWriter& writer) {
   const IndexStats stats = index.Stats();
   writer.Add({Cell::Count(index.MemoryUsage()), Cell::Count(stats.terms),
               Cell::Count(stats.records), Cell::Count(stats.unlinked_vectors),
               Cell::Count(stats.failures), Cell::Text(stats.last_error),
               Cell::Text(stats.last_error_key)});
+  writer.Add(
+      {Cell::Count(status.keys), Cell::Count(status.pending_keys), Cell::Count(status.idle_ms)});
 }
 
-void ReplyWithInfo(const Definition& definition, absl::Span<ResultReader> readers, Reply& reply) {
+int64_t ShortestIdleMillis(std::vector<ShardResult> results) {
+  FirstError error;
+  std::vector<ResultReader> readers;
+  readers.reserve(results.size());
+  for (ShardResult& result : results) readers.emplace_back(std::move(result), error);
+  const int64_t idle_ms = SumStats(absl::MakeSpan(readers)).status.idle_ms;
+  return error.ok() && !readers.empty() ? idle_ms : 0;
+}
+
+void ReplyWithInfo(const Definition& definition, absl::Span<ResultReader> readers,
+                   const CursorCounts& cursors, Reply& reply) {
   const SummedStats sum = SumStats(readers);
   InfoMap map(reply);
   map["index_name"].Bulk(definition.name);
-  map["index_options"].EmptyArray();
+  const std::vector<std::string_view> options = FlagsOf(definition);
+  map["index_options"].Array(options.size());
+  for (const std::string_view option : options) reply.Simple(option);
   DescribeKeys(definition, map["index_definition"]);
   map["attributes"].Array(definition.fields.size());
   for (const Field& field : definition.fields) DescribeField(field, reply);
   DescribeSizes(sum, map);
   map.Count("hash_indexing_failures", sum.failures);
   map["total_indexing_time"].Double(0);
-  // Like a query, FT.INFO waits until the index is complete.
-  map.Count("indexing", 0);
-  map["percent_indexed"].Double(1);
+  DescribeProgress(sum.status, map);
   map.ZeroCounts({"number_of_uses", "cleaning"});
   InfoMap(map["gc_stats"])
       .ZeroNumbers({"bytes_collected", "total_ms_run", "total_cycles", "average_cycle_time_ms",
                     "last_run_time_ms", "gc_numeric_trees_missed", "gc_blocks_denied"});
-  InfoMap(map["cursor_stats"])
-      .ZeroCounts({"global_idle", "global_total", "index_capacity", "index_total"});
+  DescribeCursors(cursors, map["cursor_stats"]);
   if (definition.stop_words) map.Texts("stopwords_list", *definition.stop_words);
   InfoMap(map["dialect_stats"]).ZeroCounts({"dialect_1", "dialect_2", "dialect_3", "dialect_4"});
   DescribeErrors(sum, map["Index Errors"]);

@@ -5,6 +5,9 @@
 #ifndef SLOTMESH_NODE_SEARCH_EXECUTION_INDEX_INFO_H_
 #define SLOTMESH_NODE_SEARCH_EXECUTION_INDEX_INFO_H_
 
+#include <cstdint>
+#include <vector>
+
 #include "absl/types/span.h"
 #include "node/resp/reply.h"
 #include "node/search/execution/shard_result.h"
@@ -12,9 +15,26 @@
 
 namespace slotmesh::node::search {
 
-void WriteIndexStats(const Index& index, ResultWriter& writer);
+// What a node knows about its index beyond the index's contents.
+struct IndexStatus {
+  // Of a build, or of the fields that FT.ALTER has added. No key is pending once that has ended.
+  uint64_t keys = 0;
+  uint64_t pending_keys = 0;
+  int64_t idle_ms = 0;  // Since the last query or write.
+};
 
-void ReplyWithInfo(const Definition& definition, absl::Span<ResultReader> readers, Reply& reply);
+// The open cursors of the node that replies.
+struct CursorCounts {
+  uint64_t of_node = 0;
+  uint64_t of_index = 0;
+};
+
+void WriteIndexStats(const Index& index, const IndexStatus& status, ResultWriter& writer);
+
+void ReplyWithInfo(const Definition& definition, absl::Span<ResultReader> readers,
+                   const CursorCounts& cursors, Reply& reply);
+// The least IndexStatus::idle_ms of the shards. 0 if one of them does not report it.
+int64_t ShortestIdleMillis(std::vector<ShardResult> results);
 
 }  // namespace slotmesh::node::search
 

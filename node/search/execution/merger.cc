@@ -11,11 +11,13 @@
 #include "node/resp/reply.h"
 #include "node/search/execution/cell.h"
 #include "node/search/execution/evaluate.h"
+#include "node/search/execution/fuser.h"
 #include "node/search/execution/grouper.h"
+#include "node/search/execution/highlighter.h"
 #include "node/search/execution/index_info.h"
+#include "node/search/execution/row_reply.h"
 #include "node/search/execution/shard_result.h"
 #include "node/search/execution/sorter.h"
-#include "slots/base/strings.h"
 
 namespace slotmesh::node::search {
 namespace {
@@ -72,109 +74,6 @@ void RowMerge::AdvanceLast() {
   std::push_heap(heads_.begin(), heads_.end(), IsLater);
 }
 
-// Writes the reply of FT.SEARCH or FT.AGGREGATE row by row, in the shape of RediSearch 8.
-// Borrows the request. Each call must write to the same buffer.
-class RowReply {
- public:
-  RowReply(const Request& request, Reply& reply);
-
-  void Add(ConstRow row, Reply& reply);
-  void Finish(uint64_t total, Reply& reply);
-
- private:
-  // Visits the name and the value of each property that the reply shows.
-  template <typename Visit>
-  void ForEachProperty(ConstRow row, const Visit& visit) const;
-
-  const Request& request_;
-  Reply::Deferred array_ = {};
-  OutputBuffer::LengthPlace total_ = {};  // RESP2 has the total before the rows.
-  size_t elements_ = 0;
-};
-
-void ReplyWithCell(const Cell& cell, Reply& reply) {
-  NumberDigits digits;
-  if (cell.is_null()) return reply.Null();
-  if (!cell.is_list()) return reply.Bulk(ToText(cell, digits));
-  size_t size = 0;
-  ForEachElement(cell, [&](const Cell&) { ++size; });
-  reply.Array(size);
-  ForEachElement(cell, [&](const Cell& element) { reply.Bulk(ToText(element, digits)); });
-}
-
-RowReply::RowReply(const Request& request, Reply& reply) : request_(request) {
-  if (reply.resp3()) {
-    reply.Map(5);
-    reply.Simple("attributes");
-    reply.EmptyArray();
-    reply.Simple("format");
-    reply.Simple("STRING");
-    reply.Simple("results");
-  }
-  // Filters may drop rows, so the numbers are known only at the end.
-  array_ = reply.DeferArray();
-  if (!reply.resp3()) total_ = reply.buffer().ReserveLength();
-}
-
-template <typename Visit>
-void RowReply::ForEachProperty(ConstRow row, const Visit& visit) const {
-  for (const auto& [name, column] : request_.shown) {
-    // The reply omits a field that the document lacks, but shows a computed null.
-    const bool is_computed = request_.columns[column].source == Column::Source::kComputed;
-    if (is_computed || row[column].type != Cell::Type::kNull) visit(name, row[column]);
-  }
-  if (!request_.all_fields) return;
-  Cell name;
-  Cell value;
-  for (std::string_view rest = row[*request_.all_fields].text;
-       TakeCell(&rest, &name) && TakeCell(&rest, &value);) {
-    if (std::ranges::count(request_.shown, name.text, &Property::name) == 0)
-      visit(name.text, value);
-  }
-}
-
-void RowReply::Add(ConstRow row, Reply& reply) {
-  const bool has_key = request_.kind == RequestKind::kSearch;
-  const size_t parts =
-      (has_key ? 1 : 0) + (request_.shown_score ? 1 : 0) + (request_.no_content ? 0 : 1);
-  const bool resp3 = reply.resp3();
-  elements_ += resp3 ? 1 : parts;
-  if (resp3) reply.Map(parts + 1);
-  if (has_key) {
-    if (resp3) reply.Simple("id");
-    reply.Bulk(row[kKeyColumn].text);
-  }
-  if (request_.shown_score) {
-    if (resp3) reply.Simple("score");
-    reply.Double(row[*request_.shown_score].number);
-  }
-  if (!request_.no_content) {
-    if (resp3) reply.Simple("extra_attributes");
-    size_t size = 0;
-    ForEachProperty(row, [&](std::string_view, const Cell&) { ++size; });
-    reply.Map(size);
-    ForEachProperty(row, [&](std::string_view name, const Cell& value) {
-      reply.Bulk(name);
-      ReplyWithCell(value, reply);
-    });
-  }
-  if (!resp3) return;
-  reply.Simple("values");
-  reply.EmptyArray();
-}
-
-void RowReply::Finish(uint64_t total, Reply& reply) {
-  if (!reply.resp3()) {
-    reply.buffer().FillLength(total_, StrCat(":", static_cast<int64_t>(total), "\r\n"));
-    return reply.Finish(array_, 1 + elements_);
-  }
-  reply.Finish(array_, elements_);
-  reply.Simple("total_results");
-  reply.Integer(static_cast<int64_t>(total));
-  reply.Simple("warning");
-  reply.EmptyArray();
-}
-
 }  // namespace
 
 // One step at a time is the source of the rows. They pass the APPLY and FILTER steps behind it, and
@@ -189,9 +88,14 @@ class Merger::State {
     if (request.kind == RequestKind::kInfo) return;
     // Each shard has counted its own nearest neighbours.
     if (request.query.has_knn()) total_ = std::min(total_, *request.query.vectors.back().count);
+    if (request.highlight || request.summary)
+      highlighter_ = std::make_unique<Highlighter>(request, workspace_);
+    if (request.cursor) kept_rows_.emplace(error());
     const Step& step = request.steps[source_step_];
     if (const auto* sort = std::get_if<SortStep>(&step)) {
       shard_rows_.emplace(absl::MakeSpan(readers_), *sort, request.columns.size());
+    } else if (const auto* fuse = std::get_if<FuseStep>(&step)) {
+      source_ = std::make_unique<Fuser>(request, *fuse, workspace_);
     } else {
       auto grouper = std::make_unique<Grouper>(std::get<GroupStep>(step), workspace_);
       shard_groups_ = grouper.get();
@@ -207,17 +111,19 @@ class Merger::State {
     for (const ResultReader& reader : readers_) bytes += reader.MemoryUsage();
     if (source_ != nullptr) bytes += source_->MemoryUsage();
     if (sink_ != nullptr) bytes += sink_->MemoryUsage();
+    if (kept_rows_) bytes += kept_rows_->MemoryUsage();
     return bytes;
   }
 
-  bool Run(Reply& reply, Budget& budget) {
+  bool Run(Reply& reply, const Extras& extras, Budget& budget) {
     if (!reply_start_) reply_start_ = reply.buffer().end_position();
     if (request_.kind == RequestKind::kInfo) {
-      ReplyWithInfo(*request_.definition, absl::MakeSpan(readers_), reply);
+      ReplyWithInfo(*request_.definition, absl::MakeSpan(readers_), extras.cursors, reply);
     } else {
-      if (!rows_) rows_.emplace(request_, reply);
+      if (!rows_ && !kept_rows_) rows_.emplace(request_, reply);
       if (!RunSteps(reply, budget) && error().ok()) return false;
-      rows_->Finish(total_, reply);
+      if (rows_) rows_->Finish(total_, extras.elapsed_ms, reply);
+      if (!offset_rank_.empty()) reply.buffer().TruncateTo(*reply_start_);
     }
     if (error().ok()) return true;
     // The error replaces the rows that were written before it.
@@ -227,8 +133,10 @@ class Merger::State {
   }
 
  private:
+  friend class Merger;
+
   bool RunSteps(Reply& reply, Budget& budget) {
-    if (shard_groups_ != nullptr && !MergeGroups(budget)) return false;
+    if (!shard_rows_ && !FillFirstSource(budget)) return false;
     while (true) {
       const bool is_drained =
           source_ == nullptr ? MergeRows(reply, budget) : DrainSource(reply, budget);
@@ -257,11 +165,18 @@ class Merger::State {
     }
   }
 
-  bool MergeGroups(Budget& budget) {
+  // Passes the shards' records to the grouper, or their rows to the fuser.
+  bool FillFirstSource(Budget& budget) {
+    Grouper::Record record;
+    const Row target = shard_groups_ != nullptr ? absl::MakeSpan(record) : absl::MakeSpan(cells_);
     for (; !readers_.empty(); readers_.pop_back()) {
-      for (Grouper::Record record; readers_.back().Next(absl::MakeSpan(record));) {
-        if (!shard_groups_->AddRecord(record)) error().Fail(kMalformedResult);
-        if (!budget.Spend(CostOf(record))) return false;
+      while (readers_.back().Next(target)) {
+        if (shard_groups_ == nullptr) {
+          source_->Add(target, budget);
+        } else if (!shard_groups_->AddRecord(record)) {
+          error().Fail(kMalformedResult);
+        }
+        if (!budget.Spend(CostOf(target))) return false;
       }
     }
     shard_groups_ = nullptr;
@@ -273,6 +188,10 @@ class Merger::State {
       const Row row = shard_rows_->Next();
       if (row.empty()) break;
       Pass(row, reply, budget);
+      if (request_.finds_offset && position_ == sort_->begin) {
+        AppendRank(&offset_rank_, row, sort_->keys);
+        break;
+      }
       if (budget.ended()) return false;
     }
     return true;
@@ -299,6 +218,7 @@ class Merger::State {
     if (sink_ == nullptr)
       error().CheckLimit(++reply_rows_, request_.reply_rows_max,
                          "rows for search-max-aggregate-results");
+    if (sink_ == nullptr && highlighter_ != nullptr) highlighter_->Apply(row, budget);
     // Many columns may borrow one large text, so the check precedes the copies.
     size_t bytes = reply.buffer().end_position() - *reply_start_;
     for (const Cell& cell : row) bytes += cell.text.size();
@@ -306,6 +226,8 @@ class Merger::State {
     if (!error().ok()) return;
     if (sink_ != nullptr) {
       sink_->Add(row, budget);
+    } else if (kept_rows_) {
+      kept_rows_->Add(row);
     } else {
       rows_->Add(row, reply);
     }
@@ -319,7 +241,7 @@ class Merger::State {
 
   size_t source_step_;
   std::unique_ptr<Collector> source_;  // Null while the rows come from `shard_rows_`.
-  const SortStep* sort_ = nullptr;     // Null if the source groups.
+  const SortStep* sort_ = nullptr;     // Null if the source groups or fuses.
   uint64_t position_ = 0;              // The rows that the source has given.
   std::vector<Cell> cells_;
   size_t sink_step_ = 0;
@@ -327,7 +249,11 @@ class Merger::State {
 
   uint64_t total_ = 0;  // The matches or the last groups, without the rows that filters dropped.
   std::optional<uint64_t> reply_start_;
+  std::unique_ptr<Highlighter> highlighter_;
+  // The final rows go to one of these two.
   std::optional<RowReply> rows_;
+  std::optional<ResultWriter> kept_rows_;
+  std::string offset_rank_;
   uint64_t reply_rows_ = 0;
 };
 
@@ -336,7 +262,13 @@ Merger::Merger(const Request& request, std::vector<ShardResult> results)
 
 Merger::~Merger() = default;
 
-bool Merger::Run(Reply& reply, Budget& budget) { return state_->Run(reply, budget); }
+bool Merger::Run(Reply& reply, const Extras& extras, Budget& budget) {
+  return state_->Run(reply, extras, budget);
+}
+
+const std::string& Merger::offset_rank() const { return state_->offset_rank_; }
+
+ShardResult Merger::TakeRows() { return state_->kept_rows_->Finish(state_->total_); }
 
 const absl::Status& Merger::status() const { return state_->error().status(); }
 

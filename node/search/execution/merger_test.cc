@@ -20,6 +20,11 @@ constexpr std::string_view kEveryReducer =
 
 std::string RandomRequest(std::mt19937_64& random) {
   const auto any = [&](Args texts) { return std::string(texts[random() % texts.size()]); };
+  if (random() % 8 == 0) {
+    return StrCat("HYBRID SEARCH ", any({"red", "*", "@g:{a}"}), " VSIM @v aa ",
+                  any({"", "KNN 2 K 3", "RANGE 2 RADIUS 2", "FILTER @n>0"}),
+                  any({"", " COMBINE LINEAR 2 WINDOW 5"}), any({"", " LOAD * LIMIT 2 30"}));
+  }
   const bool is_search = random() % 2 == 0;
   std::string line = is_search ? "SEARCH '" : "AGGREGATE '";
   line += any({"*", "red | shoe", "@g:{a} ~blue", "-@n:[0 1]", "hat red",
@@ -28,6 +33,8 @@ std::string RandomRequest(std::mt19937_64& random) {
   if (is_search) {
     line += any({"", " SORTBY n", " SORTBY n DESC", " SORTBY t DESC", " SORTBY g"});
     line += any({"", " WITHSCORES", " NOCONTENT", " RETURN 2 g n"});
+    line += any({"", " HIGHLIGHT", " SUMMARIZE LEN 2", " WITHSORTKEYS"});
+    line += StrCat(" SCORER ", any(kScorerNames));
     return line + any({"", " LIMIT 0 0", " LIMIT 3 5", " LIMIT 0 100"});
   }
   line += any({"", " ADDSCORES", " LOAD *", " LOAD 2 __key p"});
@@ -64,6 +71,21 @@ TEST(Merger, CutsTheNearestOfAllShardsBeforeLaterSteps) {
   EXPECT_EQ(shards.Ask("SEARCH" + query + "NOCONTENT SORTBY n DESC"), "[3, 3, 2, 1]");
   EXPECT_EQ(shards.Ask("AGGREGATE" + query + "FILTER @n>1 GROUPBY 0 REDUCE SUM 1 n AS s"),
             "[1, [s, 5]]");
+}
+
+// The values are RediSearch's, from the tests of redis-py.
+TEST(Merger, EachScorerHasItsFormula) {
+  TestShards shards(2, true);
+  shards.Put("a", {{"t", "quick 2 3 4 5 6 7"}});
+  shards.Put("b", {{"t", "quick quick 3 4 5 6 7 8 9 10 11 12 13 14"}});
+  const auto best = [&](std::string_view scorer) {
+    return shards.Ask(StrCat("SEARCH quick NOCONTENT WITHSCORES LIMIT 0 1 SCORER ", scorer));
+  };
+  EXPECT_EQ(best("TFIDF.DOCNORM"), "[2, a, 0.14285714285714285]");
+  EXPECT_EQ(best("BM25"), "[2, b, 0.22471909420069797]");
+  EXPECT_EQ(best("DISMAX"), "[2, b, 2]");
+  EXPECT_EQ(shards.Ask("SEARCH '(quick|3) 4' NOCONTENT WITHSCORES SCORER DISMAX"),
+            "[2, b, 3, a, 2]");
 }
 
 TEST(Merger, SumsAreRoundedOnce) {

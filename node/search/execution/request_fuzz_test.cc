@@ -18,7 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const absl::string_view line :
        absl::StrSplit(absl::string_view(reinterpret_cast<const char*>(data), size), '\n')) {
     const absl::StatusOr<Request> request = whole.Parse(ToStd(line));
-    if (!request.ok() || request->kind == RequestKind::kInfo) continue;
+    if (!request.ok() || request->kind == RequestKind::kInfo || request->cursor) continue;
     const std::string expected = whole.Ask(ToStd(line));
     const std::string reply = split.Ask(ToStd(line));
     // An error quotes the first bad value that a shard meets.

@@ -3,144 +3,27 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
-#include <forward_list>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "node/json/document.h"
-#include "node/json/limits.h"
-#include "node/json/path.h"
-#include "node/json/select.h"
-#include "node/json/text_writer.h"
 #include "node/keyspace/entry.h"
 #include "node/search/execution/cell.h"
 #include "node/search/execution/evaluate.h"
 #include "node/search/execution/grouper.h"
 #include "node/search/execution/index_info.h"
+#include "node/search/execution/row_loader.h"
 #include "node/search/execution/sorter.h"
 #include "node/search/execution/top_heap.h"
 #include "node/search/execution/workspace.h"
 #include "node/search/indexes/budget.h"
-#include "node/search/indexes/memory_of.h"
 #include "node/search/matching/matcher.h"
-#include "node/types/hash.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::node::search {
 namespace {
-
-// Fills the columns of a row from a hash or a JSON document. A JSONPath gives its first value.
-// Borrows its arguments.
-class RowLoader {
- public:
-  // Loads the columns whose `early` has this value.
-  RowLoader(const Request& request, bool early, Workspace& workspace);
-
-  bool has_columns() const { return !targets_.empty(); }
-  size_t MemoryUsage() const { return MemoryOf(all_fields_); }
-  // Returns false if the entry is null or no document. The cells are valid until the next call, and
-  // until the entry changes or the workspace's row ends.
-  bool Load(const Entry* entry, UnixMillis now, Row row, Budget& budget);
-
- private:
-  struct Target {
-    ColumnId id;
-    const json::Path* path;  // Null if the identifier is no JSONPath.
-  };
-
-  Cell FromHash(const Entry& entry, UnixMillis now, const Column& column);
-  Cell FromJson(const Entry& entry, const Target& target, Budget& budget);
-
-  const Request& request_;
-  Workspace& workspace_;
-  std::vector<Target> targets_;
-  std::forward_list<json::Path> paths_;
-  std::string all_fields_;
-  int64_t path_steps_ = 0;  // All paths of one row share the limit of their work.
-};
-
-const json::Value& RootOf(const Entry& entry) {
-  return static_cast<const json::Document*>(entry.object())->root;
-}
-
-Cell CellOfJson(json::View value, Column::Source source, RowArena& arena) {
-  if (value.is_string()) return Cell::Text(value.string());
-  if (value.is_boolean()) return Cell::Text(value.boolean() ? "1" : "0");
-  if (value.is_number() && source == Column::Source::kValue) return Cell::Number(value.number());
-  if (value.kind() == json::Kind::kNull)
-    return {source == Column::Source::kText ? Cell::Type::kJsonNull : Cell::Type::kNull};
-  json::TextWriter writer({}, kResultBytesMax);
-  writer.Write(value);
-  std::string_view text = writer.text();
-  if (text.ends_with(".0")) text.remove_suffix(2);  // RediSearch shows 3.0 as 3.
-  return Cell::Text(arena.Copy(text));
-}
-
-RowLoader::RowLoader(const Request& request, bool early, Workspace& workspace)
-    : request_(request), workspace_(workspace) {
-  for (ColumnId id = 0; id < request.columns.size(); ++id) {
-    const Column& column = request.columns[id];
-    if (!column.is_in_document() || column.early != early) continue;
-    // A name that is neither a JSONPath nor in the schema gives null for a JSON document.
-    const bool may_be_path =
-        request.definition->on_json &&
-        (column.identifier.starts_with('$') ||
-         std::ranges::count(request.definition->fields, column.identifier, &Field::identifier) > 0);
-    const bool is_path = may_be_path && paths_.emplace_front().Parse(column.identifier).ok();
-    targets_.push_back({id, is_path ? &paths_.front() : nullptr});
-  }
-}
-
-bool RowLoader::Load(const Entry* entry, UnixMillis now, Row row, Budget& budget) {
-  const bool on_json = request_.definition->on_json;
-  if (entry == nullptr || entry->kind() != (on_json ? json::Document::kKind : Hash::kKind))
-    return false;
-  if (on_json && !json::Document::IsOf(*entry->object()->type)) return false;
-  if (on_json) path_steps_ = json::PathStepsMax(RootOf(*entry).bytes());
-  for (const Target& target : targets_) {
-    if (!workspace_.error.ok()) break;
-    const Column& column = request_.columns[target.id];
-    row[target.id] = on_json ? FromJson(*entry, target, budget) : FromHash(*entry, now, column);
-  }
-  return true;
-}
-
-Cell RowLoader::FromHash(const Entry& entry, UnixMillis now, const Column& column) {
-  const auto& hash = static_cast<const Hash&>(*entry.object());
-  if (column.source == Column::Source::kAllFields) {
-    all_fields_.clear();
-    hash.ForEachUntil({now}, [&](const Hash::Pair& pair) {
-      const size_t size = all_fields_.size() + pair.field.size() + pair.value.size();
-      if (!workspace_.error.CheckLimit(size, kResultBytesMax, "bytes in the result")) return true;
-      AppendCell(&all_fields_, Cell::Text(pair.field));
-      AppendCell(&all_fields_, Cell::Text(pair.value));
-      return false;
-    });
-    return Cell::List(all_fields_);
-  }
-  Hash::Pair pair;
-  // The value may point into the scratch, which must therefore live as long as the row.
-  Hash::Scratch& scratch = *workspace_.row_arena.New<Hash::Scratch>();
-  return hash.Find(column.identifier, {now}, scratch, &pair) ? Cell::Text(pair.value) : Cell();
-}
-
-Cell RowLoader::FromJson(const Entry& entry, const Target& target, Budget& budget) {
-  constexpr int64_t kStepNanos = 5;
-  if (target.path == nullptr) return {};
-  const int64_t before = path_steps_;
-  Cell cell;
-  workspace_.error.Update(json::Select(
-      RootOf(entry).view(), target.path->query(), &path_steps_,
-      [&](json::View value, json::Location) {
-        cell = CellOfJson(value, request_.columns[target.id].source, workspace_.row_arena);
-        return false;  // Stops after the first value.
-      }));
-  budget.Spend(kStepNanos * (before - path_steps_ + std::ssize(cell.text)));
-  return cell;
-}
 
 // NaN if the hit has no such number, or the index does not hold the column.
 double NumberOfHit(const Hit& hit, const Column& column, const Index& index) {
@@ -150,22 +33,24 @@ double NumberOfHit(const Hit& hit, const Column& column, const Index& index) {
 }
 
 // Keeps the best hits of a request that sorts by at most one number of the index, as most do. It
-// gives a Sorter's order, but copies no key and builds no row. Borrows the index.
+// gives a Sorter's order, but copies no key and builds no row. Borrows its arguments.
 class TopHits {
  public:
   static bool Suits(const Request& request, const SortStep& step) {
     // An earlier step would need whole rows, and a Kept has room for one distance and one rank.
     if (request.merge_step > 0 || request.query.vectors.size() > 1 || step.keys.size() > 1)
       return false;
+    if (!step.after.empty()) return false;  // That bound is the rank of a whole row.
     return step.keys.empty() || request.columns[step.keys[0].column].is_number_of_index();
   }
 
-  // REQUIRES: Suits(), and a step that keeps rows.
+  // Sorts by the step's first key. REQUIRES: a step that keeps rows.
   TopHits(const Request& request, const SortStep& step, const Index& index)
       : index_(index),
         column_(request.columns[step.keys.empty() ? kKeyColumn : step.keys[0].column]),
         flipped_bits_(!step.keys.empty() && step.keys[0].descending ? UINT64_MAX : 0),
-        top_(step.end) {}
+        order_{index, request.query},
+        top_(step.end, order_) {}
 
   size_t MemoryUsage() const { return top_.MemoryUsage(); }
 
@@ -174,45 +59,52 @@ class TopHits {
     // A missing number is last in both directions. Without a sort key all ranks are equal, and the
     // keys decide.
     const uint64_t rank = std::isnan(number) ? UINT64_MAX : OrderedBits(number) ^ flipped_bits_;
-    if (top_.full() && !Precedes(rank, hit.key, top_.worst())) return;
-    top_.Add({rank, hit.key, hit.score, hit.doc, hit.distances.empty() ? NAN : hit.distances[0]});
+    if (top_.full() && !order_.Precedes(rank, hit.key, top_.worst())) return;
+    top_.Add({rank, hit.score, hit.doc, hit.distances.empty() ? NAN : hit.distances[0]});
     budget.Spend(kAddNanos);
   }
 
   template <typename Visit>
   bool Drain(Budget& budget, const Visit& visit) {
     return top_.Drain(budget, [&](const Kept& kept) {
-      visit(Hit{kept.doc, kept.key, kept.score, {&kept.distance, 1}});
+      visit(Hit{kept.doc, index_.KeyOf(kept.doc), kept.score, {&kept.distance, 1}});
     });
   }
 
  private:
   static constexpr int64_t kAddNanos = 50;
 
+  // It has no view of the key, because a segment's keys move when it grows.
   struct Kept {
-    bool operator<(const Kept& other) const { return Precedes(rank, key, other); }
-
     uint64_t rank;
-    std::string_view key;
     double score;
     DocId doc;
     float distance;
   };
+  struct Order {
+    bool Precedes(uint64_t rank, std::string_view key, const Kept& other) const {
+      return rank != other.rank ? rank < other.rank
+                                : query.KeyPrecedes(key, index.KeyOf(other.doc));
+    }
+    bool operator()(const Kept& a, const Kept& b) const {
+      return a.rank != b.rank ? a.rank < b.rank : Precedes(a.rank, index.KeyOf(a.doc), b);
+    }
 
-  static bool Precedes(uint64_t rank, std::string_view key, const Kept& other) {
-    return rank != other.rank ? rank < other.rank : key < other.key;
-  }
+    const Index& index;
+    const Query& query;
+  };
 
   const Index& index_;
   const Column& column_;
   const uint64_t flipped_bits_;
-  TopHeap<Kept> top_;
+  const Order order_;
+  TopHeap<Kept, Order> top_;
 };
 
-// Null if the shards group their rows, or have none.
-const SortStep* SortOfShards(const Request& request) {
-  return request.steps.empty() ? nullptr
-                               : std::get_if<SortStep>(&request.steps[request.merge_step]);
+// Null if the request merges by another kind of step, or has none.
+template <typename Kind>
+const Kind* MergeStepAs(const Request& request) {
+  return request.steps.empty() ? nullptr : std::get_if<Kind>(&request.steps[request.merge_step]);
 }
 
 Cell CellOfHit(const Hit& hit, const Column& column, const Index& index) {
@@ -227,52 +119,73 @@ Cell CellOfHit(const Hit& hit, const Column& column, const Index& index) {
 
 // True for FT.INFO and for LIMIT 0 0, which need no rows.
 bool OnlyCounts(const Request& request) {
-  const SortStep* const sort = SortOfShards(request);
+  const auto* const sort = MergeStepAs<SortStep>(request);
   return request.kind == RequestKind::kInfo ||
          (request.merge_step == 0 && sort != nullptr && sort->end == 0);
+}
+
+bool ReadsScores(const Request& request) {
+  return !OnlyCounts(request) &&
+         std::ranges::count(request.columns, Column::Source::kScore, &Column::source) > 0;
 }
 
 }  // namespace
 
 bool NeedsStatistics(const Request& request) {
-  return !OnlyCounts(request) &&
-         std::ranges::count(request.columns, Column::Source::kScore, &Column::source) > 0 &&
-         NeedsStatistics(request.query);
+  return ReadsScores(request) && NeedsStatistics(request.query);
+}
+
+Snapshot::Needs SnapshotNeeds(const Request& request, const Scope& scope) {
+  return {.keys = request.query.only_keys || !scope.excluded_keys.empty(),
+          .vectors = !request.query.vectors.empty() || request.vector_query};
+}
+
+bool IsDeepPage(const Request& request) {
+  // Below this offset, a second round costs more than loading the skipped rows.
+  constexpr uint64_t kOffsetMin = 100;
+  const auto* const sort = MergeStepAs<SortStep>(request);
+  const auto is_late = [](const Column& one) { return one.is_in_document() && !one.early; };
+  return sort != nullptr && sort->begin >= kOffsetMin && sort->end > sort->begin &&
+         std::ranges::any_of(request.columns, is_late);
 }
 
 class ShardJob::State {
  public:
-  State(const Request& request, const Index& index, const Scope& scope,
+  State(const Request& request, const Snapshot& snapshot, const Scope& scope,
         std::optional<TextStatistics> summed)
       : request_(request),
-        index_(index),
+        snapshot_(snapshot),
+        index_(snapshot.index()),
         scope_(scope),
-        scores_words_(NeedsStatistics(request)),
-        has_statistics_(summed.has_value()),
+        scores_words_(ReadsScores(request) && ScoresWords(request.query)),
+        has_statistics_(summed.has_value() || request.query.scorer == Scorer::kDisMax),
         statistics_(std::move(summed).value_or(TextStatistics())),
-        matcher_(index, request.query, scope_) {}
+        matcher_(std::in_place, snapshot, request.query, scope_),
+        unloaded_rows_(request.finds_offset ? UINT64_MAX : 0) {}
 
   bool CollectStatistics(Budget& budget) {
-    if (!has_statistics_) has_statistics_ = matcher_.CollectStatistics(&statistics_, budget);
+    if (!has_statistics_) has_statistics_ = matcher_->CollectStatistics(&statistics_, budget);
     return has_statistics_;
   }
 
   struct Slice {
-    absl::FunctionRef<const Entry*(std::string_view)> find;
+    Finder find;
     UnixMillis now;
     Budget& budget;
   };
 
   bool Run(const Slice& slice) {
     if (scores_words_ && !CollectStatistics(slice.budget)) return false;
-    if (phase_ == Phase::kMatch && matcher_.Match(slice.budget)) phase_ = Prepare();
-    if (phase_ == Phase::kCollect && ok() && Collect(slice)) phase_ = Phase::kWrite;
-    if (phase_ == Phase::kWrite && ok() && Write(slice)) phase_ = Phase::kDone;
+    do {
+      if (phase_ == Phase::kMatch && matcher_->Match(slice.budget)) phase_ = Prepare();
+      if (phase_ == Phase::kCollect && ok() && Collect(slice)) phase_ = Phase::kWrite;
+      if (phase_ == Phase::kWrite && ok() && Write(slice)) phase_ = Phase::kDone;
+    } while (phase_ == Phase::kDone && BeginVectorQuery());
     return phase_ == Phase::kDone || !ok();
   }
 
   size_t MemoryUsage() const {
-    size_t bytes = sizeof(*this) + matcher_.MemoryUsage() + workspace_.MemoryUsage() +
+    size_t bytes = sizeof(*this) + matcher_->MemoryUsage() + workspace_.MemoryUsage() +
                    early_loader_.MemoryUsage() + late_loader_.MemoryUsage() + writer_.MemoryUsage();
     if (top_hits_) bytes += top_hits_->MemoryUsage();
     if (collector_ != nullptr) bytes += collector_->MemoryUsage();
@@ -286,16 +199,29 @@ class ShardJob::State {
 
   bool ok() const { return workspace_.error.ok(); }
 
+  bool runs_vector_query() const { return query_ != &request_.query; }
+
+  // FT.HYBRID sends the rows of its vector query behind those of its text query.
+  bool BeginVectorQuery() {
+    if (!request_.vector_query || runs_vector_query()) return false;
+    query_ = &*request_.vector_query;
+    matcher_.emplace(snapshot_, *query_, scope_);
+    phase_ = Phase::kMatch;
+    return true;
+  }
+
   // Chooses what collects the matches, and returns the next phase.
   Phase Prepare() {
-    matches_ = matcher_.count();
-    if (request_.kind == RequestKind::kInfo) WriteIndexStats(index_, writer_);
+    matches_ = matcher_->count();
+    if (request_.kind == RequestKind::kInfo) WriteIndexStats(index_, status_, writer_);
     if (OnlyCounts(request_) || matches_ == 0) return Phase::kDone;
     cells_.resize(request_.columns.size());
-    const SortStep* const sort = SortOfShards(request_);
-    if (sort == nullptr) {
-      collector_ =
-          &grouper_.emplace(std::get<GroupStep>(request_.steps[request_.merge_step]), workspace_);
+    const auto* const sort = MergeStepAs<SortStep>(request_);
+    if (const auto* const fuse = MergeStepAs<FuseStep>(request_)) {
+      top_hits_.emplace(request_, runs_vector_query() ? fuse->vector_order : fuse->text_order,
+                        index_);
+    } else if (sort == nullptr) {
+      collector_ = &grouper_.emplace(*MergeStepAs<GroupStep>(request_), workspace_);
     } else if (TopHits::Suits(request_, *sort)) {
       workspace_.error.CheckLimit(std::min(matches_, sort->end), kRowsMax, "rows");
       top_hits_.emplace(request_, *sort, index_);
@@ -305,13 +231,23 @@ class ShardJob::State {
     return Phase::kCollect;
   }
 
+  bool CollectTags(Budget& budget) {
+    const ColumnId column = MergeStepAs<GroupStep>(request_)->inputs[0];
+    return matcher_->VisitTags(request_.tag_field, budget, [&](std::string_view tag) {
+      cells_[column] = Cell::Text(tag);
+      if (ok()) collector_->Add(cells_, budget);
+    });
+  }
+
   bool Collect(const Slice& slice) {
-    const TextStatistics* const statistics = scores_words_ ? &statistics_ : nullptr;
+    const TextStatistics* const statistics =
+        scores_words_ && !runs_vector_query() ? &statistics_ : nullptr;
     Budget& budget = slice.budget;
+    if (request_.kind == RequestKind::kTagValues) return CollectTags(budget);
     if (top_hits_)
-      return matcher_.Visit(statistics, budget,
-                            [&](const Hit& hit) { top_hits_->Add(hit, budget); });
-    return matcher_.Visit(statistics, budget, [&](const Hit& hit) {
+      return matcher_->Visit(statistics, budget,
+                             [&](const Hit& hit) { top_hits_->Add(hit, budget); });
+    return matcher_->Visit(statistics, budget, [&](const Hit& hit) {
       if (!ok()) return;
       StartRow(hit);
       if (Load(early_loader_, slice) && PassesSteps(budget) && ok())
@@ -347,10 +283,11 @@ class ShardJob::State {
     workspace_.EndRow();
   }
 
-  // Returns false if the document has vanished since the index was frozen.
+  // Returns false if the document has vanished since the snapshot.
   bool Load(RowLoader& loader, const Slice& slice) {
     const std::string_view key = cells_[kKeyColumn].text;
-    if (!loader.has_columns() || loader.Load(slice.find(key), slice.now, row(), slice.budget))
+    if (!loader.has_columns() ||
+        loader.Load(slice.find(key, *query_), slice.now, row(), slice.budget))
       return true;
     vanished_keys_.emplace_back(key);
     --matches_;
@@ -375,12 +312,15 @@ class ShardJob::State {
   }
 
   const Request& request_;
+  const Snapshot& snapshot_;
   const Index& index_;
   const Scope scope_;
   const bool scores_words_;
   bool has_statistics_;
   TextStatistics statistics_;
-  Matcher matcher_;
+  IndexStatus status_;
+  const Query* query_ = &request_.query;  // The one that `matcher_` runs.
+  std::optional<Matcher> matcher_;
   Phase phase_ = Phase::kMatch;
 
   Workspace workspace_;
@@ -395,27 +335,28 @@ class ShardJob::State {
 
   ResultWriter writer_{workspace_.error};
   uint64_t matches_ = 0;
-  uint64_t unloaded_rows_ = 0;  // The offset of LIMIT after AssumeOnlyShard(), or else 0.
+  uint64_t unloaded_rows_;  // So many rows are known to precede the page.
   std::vector<std::string> vanished_keys_;
 };
 
-ShardJob::ShardJob(const Request& request, const Index& index, const Scope& scope,
+ShardJob::ShardJob(const Request& request, const Snapshot& snapshot, const Scope& scope,
                    std::optional<TextStatistics> summed)
-    : state_(std::make_unique<State>(request, index, scope, std::move(summed))) {}
+    : state_(std::make_unique<State>(request, snapshot, scope, std::move(summed))) {}
 
 ShardJob::~ShardJob() = default;
 
 void ShardJob::AssumeOnlyShard() {
-  if (const SortStep* const sort = SortOfShards(state_->request_))
+  if (const auto* const sort = MergeStepAs<SortStep>(state_->request_))
     state_->unloaded_rows_ = sort->begin;
 }
+
+void ShardJob::set_status(const IndexStatus& status) { state_->status_ = status; }
 
 bool ShardJob::CollectStatistics(Budget& budget) { return state_->CollectStatistics(budget); }
 
 const TextStatistics& ShardJob::statistics() const { return state_->statistics_; }
 
-bool ShardJob::Run(absl::FunctionRef<const Entry*(std::string_view key)> find, UnixMillis now,
-                   Budget& budget) {
+bool ShardJob::Run(Finder find, UnixMillis now, Budget& budget) {
   return state_->Run({find, now, budget});
 }
 

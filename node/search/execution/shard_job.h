@@ -5,8 +5,8 @@
 // those steps read, are loaded for every match. The others are loaded only for the rows that the
 // shard sends.
 //
-// Engine thread only. The job borrows the request, the index and what the scope points to. The
-// index must not change while the job exists, but the keys may change between slices.
+// Engine thread only. The job borrows the request, the snapshot and what the scope points to. The
+// keys may change between slices.
 #ifndef SLOTMESH_NODE_SEARCH_EXECUTION_SHARD_JOB_H_
 #define SLOTMESH_NODE_SEARCH_EXECUTION_SHARD_JOB_H_
 
@@ -19,6 +19,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "node/keyspace/entry.h"
+#include "node/search/execution/index_info.h"
 #include "node/search/execution/shard_result.h"
 #include "node/search/matching/matcher.h"
 #include "node/search/parser/request.h"
@@ -28,24 +29,31 @@ namespace slotmesh::node::search {
 // True if the reply depends on TextStatistics, so that several shards need a first round.
 bool NeedsStatistics(const Request& request);
 
+Snapshot::Needs SnapshotNeeds(const Request& request, const Scope& scope);
+// True if several shards would each load many rows that the offset of LIMIT skips.
+bool IsDeepPage(const Request& request);
+
 class ShardJob {
  public:
+  // Returns the entry of a match, or null if the key is gone or no longer matches the query.
+  using Finder = absl::FunctionRef<const Entry*(std::string_view key, const Query& query)>;
+
   // Without the summed statistics, Run() collects this shard's own if it needs any.
-  ShardJob(const Request& request, const Index& index, const Scope& scope,
+  ShardJob(const Request& request, const Snapshot& snapshot, const Scope& scope,
            std::optional<TextStatistics> summed = std::nullopt);
   ~ShardJob();
 
   // Promises that the merger gets no other result. The job then does not load the rows before the
   // offset of LIMIT.
   void AssumeOnlyShard();
+  // For FT.INFO.
+  void set_status(const IndexStatus& status);
 
   // For a round of statistics, in place of Run().
   bool CollectStatistics(Budget& budget);
   const TextStatistics& statistics() const;
 
-  // `find` returns null if the key is gone.
-  bool Run(absl::FunctionRef<const Entry*(std::string_view key)> find, UnixMillis now,
-           Budget& budget);
+  bool Run(Finder find, UnixMillis now, Budget& budget);
   // REQUIRES: Run() is done.
   absl::StatusOr<ShardResult> TakeResult();
   // Matches that were no longer documents when the job loaded them. The result omits them.

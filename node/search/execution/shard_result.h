@@ -49,6 +49,7 @@ class ResultReader {
   ResultReader(ShardResult result, FirstError& error);
 
   uint64_t matches() const { return matches_; }
+  uint64_t records_left() const { return records_left_; }
   size_t MemoryUsage() const { return MemoryOf(result_.parts); }
   // Returns false at the end, or after an error. The cells are valid until the next call.
   bool Next(Row record);

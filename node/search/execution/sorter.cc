@@ -12,6 +12,7 @@ void Sorter::Add(ConstRow row, Budget&) {
   encoded_.clear();
   AppendRank(&encoded_, row, step_.keys);
   if (top_.full() && top_.worst().rank() <= encoded_) return;
+  if (encoded_ <= step_.after) return;
 
   // The row takes over the memory of the one that it displaces.
   Packed packed = top_.full() ? top_.worst() : Packed();

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <functional>
 #include <vector>
 
 #include "node/search/indexes/budget.h"
@@ -11,10 +12,10 @@
 
 namespace slotmesh::node::search {
 
-template <typename Item>
+template <typename Item, typename Less = std::less<>>
 class TopHeap {
  public:
-  explicit TopHeap(size_t capacity) : capacity_(capacity) {}
+  explicit TopHeap(size_t capacity, Less less = {}) : capacity_(capacity), less_(less) {}
 
   size_t size() const { return items_.size(); }
   size_t MemoryUsage() const { return MemoryOf(items_); }
@@ -29,7 +30,7 @@ class TopHeap {
       items_.reserve(std::min(capacity_, kGrowth * std::max<size_t>(size(), 1)));
     }
     items_.push_back(item);
-    std::push_heap(items_.begin(), items_.end());
+    std::push_heap(items_.begin(), items_.end(), less_);
     ++unsorted_;
   }
 
@@ -38,7 +39,7 @@ class TopHeap {
   bool Drain(Budget& budget, const Visit& visit) {
     // Unlike std::sort, a heap sort can pause after each item.
     while (unsorted_ > 1) {
-      std::pop_heap(items_.begin(), items_.begin() + unsorted_);
+      std::pop_heap(items_.begin(), items_.begin() + unsorted_, less_);
       --unsorted_;
       if (!budget.Spend(kPopNanos)) return false;
     }
@@ -59,8 +60,8 @@ class TopHeap {
   void ReplaceWorst(const Item& item) {
     size_t hole = 0;
     for (size_t child = 1; child < unsorted_; child = 2 * hole + 1) {
-      if (child + 1 < unsorted_ && items_[child] < items_[child + 1]) ++child;
-      if (!(item < items_[child])) break;
+      if (child + 1 < unsorted_ && less_(items_[child], items_[child + 1])) ++child;
+      if (!less_(item, items_[child])) break;
       items_[hole] = items_[child];
       hole = child;
     }
@@ -68,6 +69,7 @@ class TopHeap {
   }
 
   const size_t capacity_;
+  const Less less_;
   std::vector<Item> items_;
   size_t unsorted_ = 0;  // So many items at the front form the heap.
   size_t visited_ = 0;

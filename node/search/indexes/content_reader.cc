@@ -11,6 +11,7 @@
 #include "node/json/limits.h"
 #include "node/json/select.h"
 #include "node/resp/numbers.h"
+#include "node/search/parser/limits.h"
 #include "node/search/parser/vector_blob.h"
 #include "slots/base/check.h"
 #include "slots/base/strings.h"
@@ -97,7 +98,7 @@ ContentReader::ContentReader(const Definition& definition)
   if (!definition.score_field.empty()) sources_.push_back({score_field_});
   for (Source& source : sources_) {
     // The parser of definitions has checked the paths.
-    if (definition.on_json) CHECK(source.path.Parse(source.field.identifier).ok());
+    if (definition.on_json) CHECK(source.path.Parse(source.path_text).ok());
   }
 }
 
@@ -134,13 +135,12 @@ bool ContentReader::ReadField(const Entry& entry, UnixMillis now, Source& source
   return content_.bytes <= kContentBytesMax && AddString(source.field, pair.value, out);
 }
 
-void ContentReader::AddToFingerprint(const FieldContent& field) {
+void ContentReader::AddToFingerprint(const FieldContent& field, FieldId id) {
   uint64_t& hash = content_.fingerprint;
   for (const std::string_view text : field.texts) hash = HashBytes(text, hash);
-  // This also runs for a field without values, so a text that moves to the next field changes the
-  // hash. The seed tells a missing field from an empty one.
+  // The seed tells the fields apart, and a missing one from an empty one.
   hash = HashBytes(field.vectors.empty() ? BytesOf(field.numbers) : BytesOf(field.vectors),
-                   hash + 1 + field.is_present);
+                   hash + 1 + uint64_t{2} * id + field.is_present);
 }
 
 absl::Status ContentReader::Read(const Entry& entry, UnixMillis now) {
@@ -156,7 +156,10 @@ absl::Status ContentReader::Read(const Entry& entry, UnixMillis now) {
               ? "the indexed fields are larger than 64 MiB"
               : StrCat("the field ", field.name, " is not ", ExpectedIn(field)));
     }
-    AddToFingerprint(content_.fields[i]);
+    // Skipping an absent field keeps the fingerprint when FT.ALTER adds one, so that only the
+    // documents with that field are indexed again.
+    if (content_.fields[i].is_present || field.index_missing)
+      AddToFingerprint(content_.fields[i], i);
   }
   content_.score = definition_.default_score;
   if (definition_.score_field.empty()) return absl::OkStatus();
@@ -165,7 +168,7 @@ absl::Status ContentReader::Read(const Entry& entry, UnixMillis now) {
   ReadField(entry, now, sources_.back(), &score);
   if (!score.numbers.empty() && std::abs(score.numbers[0]) <= FLT_MAX)
     content_.score = score.numbers[0];
-  AddToFingerprint(score);
+  AddToFingerprint(score, /*id=*/kFieldsMax);
   return absl::OkStatus();
 }
 

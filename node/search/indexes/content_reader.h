@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "node/json/path.h"
 #include "node/keyspace/entry.h"
 #include "node/search/parser/definition.h"
+#include "node/search/parser/schema.h"
 #include "node/types/hash.h"
 
 namespace slotmesh::node::search {
@@ -48,12 +50,13 @@ class ContentReader {
  private:
   struct Source {
     const Field& field;
+    const std::string path_text = PathOf(field.identifier);
     json::Path path = {};
     Hash::Scratch scratch = {};
   };
 
   bool ReadField(const Entry& entry, UnixMillis now, Source& source, FieldContent* out);
-  void AddToFingerprint(const FieldContent& field);
+  void AddToFingerprint(const FieldContent& field, FieldId id);
 
   const Definition& definition_;
   const Field score_field_;

@@ -11,7 +11,7 @@ namespace {
 
 // A segment closes when one of its containers reaches its limit. At these sizes, growing or freeing
 // one container takes about a millisecond.
-constexpr size_t kNameBytesMax = 4 << 20;
+constexpr size_t kNameListBytesMax = 4 << 20;
 constexpr size_t kTermsMax = 200'000;
 constexpr size_t kOccurrencesMax = 4 << 20;
 constexpr size_t kNumbersMax = 256 << 10;
@@ -21,9 +21,9 @@ constexpr size_t kSparseBytesMin = 64 << 10;
 bool IsFull(const FieldIndex& field) {
   if (field.terms == nullptr) return field.numbers.ascending().size() >= kNumbersMax;
   const NameList& terms = field.terms->terms().names();
-  return terms.size() >= kTermsMax || terms.text_bytes() >= kNameBytesMax ||
+  return terms.size() >= kTermsMax || terms.text_bytes() >= kNameListBytesMax ||
          field.terms->occurrences() >= kOccurrencesMax ||
-         field.sort_texts.text_bytes() >= kNameBytesMax;
+         field.sort_texts.text_bytes() >= kNameListBytesMax;
 }
 
 void AddTags(const Field& field, std::string_view text, LocalId doc, TermIndex& index) {
@@ -33,14 +33,15 @@ void AddTags(const Field& field, std::string_view text, LocalId doc, TermIndex& 
     std::string_view tag = text.substr(begin, end - begin);
     if (field.separator != '\0') tag = ToStd(absl::StripAsciiWhitespace(ToAbsl(tag)));
     if (tag.empty() && !field.index_empty) continue;
-    const std::string term = field.case_sensitive ? std::string(tag) : FoldCase(tag);
+    const std::string term = field.case_sensitive ? std::string(tag) : ToLowerCase(tag);
     index.AddOccurrence(index.FindOrAdd(HashedName(term), /*stemmer=*/nullptr), doc);
   }
 }
 
 void AddSortText(const Field& field, const FieldContent& values, LocalId doc, FieldIndex& index) {
   const std::string_view text = values.texts.empty() ? "" : values.texts[0];
-  index.sort_texts.Add(field.unnormalized ? text : FoldCase(text));
+  while (index.sort_texts.size() < doc) index.sort_texts.Add("");  // They precede the field.
+  index.sort_texts.Add(field.unnormalized ? text : ToLowerCase(text));
   if (!values.texts.empty()) index.has_sort_text.Add(doc);
 }
 
@@ -48,7 +49,7 @@ void AddSortText(const Field& field, const FieldContent& values, LocalId doc, Fi
 size_t AddWords(const Field& field, std::string_view text, LocalId doc, Analyzer& analyzer,
                 TermIndex& index) {
   const size_t before = index.occurrences();
-  const auto add = [&](std::string_view word) {
+  const auto add = [&](std::string_view word, std::string_view /*unfolded*/) {
     const HashedName name(word);
     std::optional<TermId> term = index.terms().Find(name);
     if (!term.has_value()) {
@@ -59,15 +60,15 @@ size_t AddWords(const Field& field, std::string_view text, LocalId doc, Analyzer
     index.AddOccurrence(*term, doc);
     index.AppendToText(*term);
   };
-  if (text.empty() && field.index_empty) add(text);
-  ForEachWord(text, add);
+  if (text.empty() && field.index_empty) add(text, text);
+  ForEachWord(text, analyzer.casing, add);
   return index.occurrences() - before;
 }
 
 }  // namespace
 
-Segment::Segment(const Definition& definition) : definition_(definition) {
-  for (const Field& field : definition.fields) {
+void Segment::AddFields(const Definition& definition) {
+  for (const Field& field : absl::MakeSpan(definition.fields).subspan(fields_.size())) {
     const bool has_terms = field.type == FieldType::kText || field.type == FieldType::kTag;
     fields_.push_back({has_terms ? std::make_unique<TermIndex>() : nullptr});
   }
@@ -75,7 +76,7 @@ Segment::Segment(const Definition& definition) : definition_(definition) {
 
 size_t Segment::MemoryUsage() const {
   size_t bytes = sizeof(*this) + keys_.MemoryUsage() +
-                 docs_.capacity() * (sizeof(DocInfo) + sizeof(slots_[0])) + live_.MemoryUsage();
+                 docs_.capacity() * (sizeof(DocInfo) + sizeof(slots_[0])) + live().MemoryUsage();
   for (const FieldIndex& field : fields_) {
     bytes += sizeof(field) + field.numbers.MemoryUsage() + field.missing.MemoryUsage() +
              field.sort_texts.MemoryUsage() + field.has_sort_text.MemoryUsage() +
@@ -84,11 +85,17 @@ size_t Segment::MemoryUsage() const {
   return bytes;
 }
 
-LocalId Segment::Add(std::string_view key, int slot, const Content& content, Analyzer& analyzer) {
+LiveDocs& Segment::MutableLiveDocs() {
+  if (live_.use_count() > 1) live_ = std::make_shared<LiveDocs>(*live_);
+  return *live_;
+}
+
+LocalId Segment::Add(std::string_view key, int slot, const Definition& definition,
+                     const Content& content, Analyzer& analyzer) {
   const LocalId doc = keys_.Add(key);
   double length = 0;
   for (size_t i = 0; i < fields_.size(); ++i) {
-    const Field& field = definition_.fields[i];
+    const Field& field = definition.fields[i];
     const FieldContent& values = content.fields[i];
     FieldIndex& index = fields_[i];
     if (!values.is_present && field.index_missing) index.missing.Add(doc);
@@ -103,27 +110,29 @@ LocalId Segment::Add(std::string_view key, int slot, const Content& content, Ana
       if (value > 0) index.terms->AppendToText(kNoTerm);
       length += field.weight * AddWords(field, values.texts[value], doc, analyzer, *index.terms);
     }
-    if (field.type == FieldType::kText) index.terms->EndText();
+    if (field.type == FieldType::kText) index.terms->EndText(doc);
     if (IsFull(index)) is_open_ = false;
   }
   docs_.push_back({.fingerprint = content.fingerprint,
                    .score = content.score,
                    .length = static_cast<uint32_t>(std::fmin(std::ceil(length), UINT32_MAX))});
   slots_.push_back(slot);
-  live_.Add(doc);
-  ++live_count_;
-  live_length_ += docs_.back().length;
+  LiveDocs& live = MutableLiveDocs();
+  live.docs.Add(doc);
+  ++live.count;
+  live.length += docs_.back().length;
   added_bytes_ += sizeof(DocInfo) + key.size() + content.bytes;
-  if (size() == kSegmentDocsMax || keys_.text_bytes() >= kNameBytesMax) is_open_ = false;
+  if (size() == kSegmentDocsMax || keys_.text_bytes() >= kNameListBytesMax) is_open_ = false;
   return doc;
 }
 
 void Segment::Remove(LocalId doc) {
-  live_.Remove(doc);
-  --live_count_;
-  live_length_ -= docs_[doc].length;
+  LiveDocs& live = MutableLiveDocs();
+  live.docs.Remove(doc);
+  --live.count;
+  live.length -= docs_[doc].length;
   // Compaction needs a closed segment, or it would append to the one that it empties.
-  if (2 * live_count_ < size() && added_bytes_ >= kSparseBytesMin) is_open_ = false;
+  if (2 * live.count < size() && added_bytes_ >= kSparseBytesMin) is_open_ = false;
 }
 
 bool Segment::FreeInSlices(Budget& budget) {

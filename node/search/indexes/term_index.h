@@ -5,6 +5,7 @@
 #ifndef SLOTMESH_NODE_SEARCH_INDEXES_TERM_INDEX_H_
 #define SLOTMESH_NODE_SEARCH_INDEXES_TERM_INDEX_H_
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -68,9 +69,12 @@ class TermIndex {
   void FindInflections(const HashedName& stem, TermIds* terms) const;
   // Ascending, with a document once for each occurrence of the term.
   absl::Span<const LocalId> PostingsOf(TermId term) const { return postings_[term]; }
+  // The last `units` of the document's text, by default all. A new document invalidates the result.
   // REQUIRES: a TEXT field.
-  Text TextOf(LocalId doc) const {
-    return {texts_.begin() + text_starts_[doc], text_starts_[doc + 1] - text_starts_[doc]};
+  Text TextOf(LocalId doc, uint32_t units = UINT32_MAX) const {
+    if (size_t{doc} + 1 >= text_starts_.size()) return {};  // FT.ALTER has added the field later.
+    units = std::min(units, text_starts_[doc + 1] - text_starts_[doc]);
+    return {texts_.begin() + (text_starts_[doc + 1] - units), units};
   }
   size_t occurrences() const { return occurrences_; }
   size_t MemoryUsage() const;
@@ -82,8 +86,11 @@ class TermIndex {
     if (term >= Text::kLongTerm) texts_.push_back(Text::kLongTerm + (term >> 16));
     texts_.push_back(static_cast<uint16_t>(term));
   }
-  // A TEXT field needs this after each document of the segment.
-  void EndText() { text_starts_.push_back(texts_.size()); }
+  // A TEXT field needs this after each new document of the segment.
+  void EndText(LocalId doc) {
+    text_starts_.resize(doc + 1);  // The documents from before the field have empty texts.
+    text_starts_.push_back(texts_.size());
+  }
 
   // Frees the many small allocations. Only this, MemoryUsage() and the destructor may follow.
   bool FreeInSlices(Budget& budget);

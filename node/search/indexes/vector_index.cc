@@ -89,6 +89,18 @@ void VectorIndex::Put(DocId doc, absl::Span<const float> vectors, std::optional<
   if (!nodes.empty()) Attach(doc, std::move(nodes));
 }
 
+void VectorIndex::PutBeside(DocId doc, absl::Span<const float> vectors, DocId previous) {
+  Put(doc, vectors, std::nullopt);
+  const absl::Span<VectorNode* const> former = NodesOf(previous);
+  for (size_t i = 0; i < std::min(former.size(), NodesOf(doc).size()); ++i) {
+    VectorNode* const copy = NodesOf(doc)[i];
+    // As a duplicate of the linked node, the document inherits that node when `previous` goes.
+    if (IsUnlinked(former[i]) || !HasVector(*former[i], copy->vector())) continue;
+    EraseUnlinked(copy);
+    ReplaceWithDuplicate(copy, former[i]);
+  }
+}
+
 void VectorIndex::Remove(DocId doc) {
   for (VectorNode* node : Detach(doc)) Discard(node, doc);
 }
@@ -184,14 +196,19 @@ bool VectorIndex::ShareEqualNode(VectorNode* copy, absl::Span<const VectorGraph:
   for (const VectorGraph::Hit& hit : nearest) {
     VectorNode* const node = &graph_.at(hit.number);
     if (node->label() == kRemoved || !HasVector(*node, copy->vector())) continue;
-    const DocId doc = copy->label();
-    Nodes& nodes = pages_[doc / kPageDocs]->docs[doc % kPageDocs];
-    std::replace(nodes.begin(), nodes.end(), copy, node);
-    duplicates_.emplace(node, doc);
-    Free(copy);
+    ReplaceWithDuplicate(copy, node);
     return true;
   }
   return false;
+}
+
+// Frees the copy, and gives its document the equal node of the graph.
+void VectorIndex::ReplaceWithDuplicate(VectorNode* copy, VectorNode* node) {
+  const DocId doc = copy->label();
+  Nodes& nodes = pages_[doc / kPageDocs]->docs[doc % kPageDocs];
+  std::replace(nodes.begin(), nodes.end(), copy, node);
+  duplicates_.emplace(node, doc);
+  Free(copy);
 }
 
 void VectorIndex::Free(VectorNode* node) {

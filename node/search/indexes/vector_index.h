@@ -42,6 +42,8 @@ class VectorIndex {
   // `vectors` holds any number of whole, finite vectors. Removes `previous`, the document's former
   // id. Its unchanged vectors keep their links. REQUIRES: `doc` is absent or equals `previous`.
   void Put(DocId doc, absl::Span<const float> vectors, std::optional<DocId> previous);
+  // Like Put(), but `previous` stays, for the searches that are under way.
+  void PutBeside(DocId doc, absl::Span<const float> vectors, DocId previous);
   // The document may be absent. Its id may be reused at once.
   void Remove(DocId doc);
 
@@ -53,6 +55,9 @@ class VectorIndex {
 
   // The number of vectors that Maintain() has yet to link.
   size_t link_backlog() const { return has_graph_ ? unlinked_.size() : 0; }
+  // True while a VectorSearch walks the graph. Until then, documents may only be added, and
+  // Maintain() must wait.
+  bool is_walked() const { return walks_ > 0; }
   size_t MemoryUsage() const;
   // The part of MemoryUsage() that Maintain() will free.
   size_t GarbageBytes() const { return garbage_bytes_; }
@@ -94,6 +99,7 @@ class VectorIndex {
   void Transfer(VectorNode* node, DocId from, DocId to);
   void Discard(VectorNode* node, DocId doc);
   bool ShareEqualNode(VectorNode* copy, absl::Span<const VectorGraph::Hit> nearest);
+  void ReplaceWithDuplicate(VectorNode* copy, VectorNode* node);
   void Free(VectorNode* node);
 
   int64_t StepInsertion();
@@ -110,6 +116,7 @@ class VectorIndex {
   size_t doc_count_ = 0;
   size_t bytes_ = 0;  // Of nodes and pages.
   size_t garbage_bytes_ = 0;
+  mutable size_t walks_ = 0;
 
   // The graph must not change while either of these is under way.
   std::optional<VectorGraph::Insertion> insertion_;

@@ -52,6 +52,7 @@ VectorSearch::VectorSearch(const VectorIndex& index, const VectorQuery& query,
   phase_ = Phase::kWalk;
   walked_max_ = candidates;
   walk_.emplace(index.graph_, query_, /*level=*/0, effort);
+  ++index.walks_;
 }
 
 bool VectorSearch::Run(Budget& budget) {
@@ -78,7 +79,7 @@ void VectorSearch::StepWalk() {
   const auto offer = [this](const VectorGraph::Hit& hit) {
     const VectorNode& node = index_.graph_.at(hit.number);
     if (const auto first = index_.FirstDuplicate(&node); first != index_.duplicates_.end()) {
-      duplicate_hits_.push_back({first, hit.distance});
+      duplicate_hits_.push_back({*first, hit.distance});
     }
     if (!IsAllowed(node.label())) return false;
     Offer({node.label(), hit.distance});
@@ -98,10 +99,13 @@ void VectorSearch::StepWalk() {
 
 void VectorSearch::StepDuplicates() {
   DuplicateHit& hit = duplicate_hits_.back();
-  const auto [node, doc] = *hit.next++;
+  const auto [node, doc] = hit.next;
   if (IsAllowed(doc)) Offer({doc, hit.distance});
-  if (hit.distance > bound_ || hit.next == index_.duplicates_.end() || hit.next->first != node) {
+  const auto next = index_.duplicates_.upper_bound(hit.next);
+  if (hit.distance > bound_ || next == index_.duplicates_.end() || next->first != node) {
     duplicate_hits_.pop_back();
+  } else {
+    hit.next = *next;
   }
 }
 
@@ -115,6 +119,7 @@ void VectorSearch::StepScanUnlinked() {
   Measure(batch);
   if (position_ < index_.unlinked_.size()) return;
   phase_ = Phase::kDone;
+  EndWalk();
   // The graph may not lead to all allowed vectors, but KNN must return its full count.
   if (hits_.size() < count_.value_or(0)) RestartAsScan();
 }
@@ -138,11 +143,16 @@ void VectorSearch::StepScanAll() {
 
 void VectorSearch::RestartAsScan() {
   phase_ = Phase::kScanAll;
-  walk_.reset();
+  EndWalk();
   position_ = 0;
   hits_.clear();
   bound_ = radius_;
   offered_ = {};
+}
+
+void VectorSearch::EndWalk() {
+  if (walk_) --index_.walks_;
+  walk_.reset();
 }
 
 bool VectorSearch::IsAllowed(DocId doc) const {

@@ -3,7 +3,8 @@
 // The search walks the graph and scans the unlinked vectors. It scans all allowed vectors instead
 // if that is cheaper, or if the walk takes too long or finds too few. A scan is exact.
 //
-// Thread-compatible. It borrows the index and the set, which must not change until it is done.
+// Thread-compatible. It borrows the index and the set. Between two slices the index may change, as
+// far as VectorIndex::is_walked() allows, but only in documents outside that set.
 #ifndef SLOTMESH_NODE_SEARCH_INDEXES_VECTOR_SEARCH_H_
 #define SLOTMESH_NODE_SEARCH_INDEXES_VECTOR_SEARCH_H_
 
@@ -33,10 +34,13 @@ class VectorSearch {
  public:
   // A null `allowed` stands for all documents.
   VectorSearch(const VectorIndex& index, const VectorQuery& query, const DocSet* allowed);
+  ~VectorSearch() { EndWalk(); }
   VectorSearch(const VectorSearch&) = delete;
   VectorSearch& operator=(const VectorSearch&) = delete;
 
   bool Run(Budget& budget);
+  // For a search among all documents, before the index changes: `allowed` has those that it had.
+  void set_allowed(const DocSet* allowed) { allowed_ = allowed; }
 
   // Each document appears once, with its nearest vector, in any order. KNN gives `count` hits if so
   // many allowed documents have a vector, and also those that tie with the farthest.
@@ -50,7 +54,7 @@ class VectorSearch {
   enum class Phase : uint8_t { kWalk, kScanUnlinked, kScanAll, kDone };
 
   struct DuplicateHit {
-    VectorIndex::Duplicates::const_iterator next;
+    VectorIndex::Duplicates::value_type next;  // No iterator, because duplicates may be added.
     float distance;
   };
 
@@ -59,6 +63,7 @@ class VectorSearch {
   void StepScanUnlinked();
   void StepScanAll();
   void RestartAsScan();
+  void EndWalk();
 
   bool IsAllowed(DocId doc) const;
   void Measure(absl::Span<const std::pair<DocId, const VectorNode*>> batch);
@@ -66,7 +71,7 @@ class VectorSearch {
   void Keep(VectorHit hit);
 
   const VectorIndex& index_;
-  const DocSet* const allowed_;
+  const DocSet* allowed_;
   std::vector<float> numbers_;
   const VectorView query_;  // Borrows `numbers_`.
   const std::optional<uint64_t> count_;
@@ -74,6 +79,7 @@ class VectorSearch {
   const float margin_;  // The walk follows nodes this far outside the radius.
 
   Phase phase_ = Phase::kScanAll;
+  // It lasts through kScanUnlinked, because a vector that is linked meanwhile would be missed.
   std::optional<VectorGraph::Walk> walk_;
   std::vector<DuplicateHit>
       duplicate_hits_;              // Nodes whose further documents the walk has yet to offer.

@@ -9,6 +9,7 @@ cc_folder(
         "//node/keyspace",
         "//node/resp",
         "//node/search/definitions",
+        "//node/search/execution",
         "//node/search/indexes",
         "//node/search/parser",
         "//slots",

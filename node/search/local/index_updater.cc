@@ -24,8 +24,11 @@ IndexUpdater::IndexUpdater(const Engine& engine, IndexMemory& memory, int databa
       database_(database),
       is_whole_database_(engine.keyspace.IsWhole(database)),
       definition_(std::move(definition)),
+      filter_(definition_->filter.empty() ? nullptr
+                                          : std::make_unique<DocumentFilter>(definition_)),
       index_(std::make_unique<Index>(definition_)),
-      stale_(SlotsOfDatabase(engine.keyspace, database)) {}
+      stale_(SlotsOfDatabase(engine.keyspace, database)),
+      complete_fields_(definition_->fields.size()) {}
 
 IndexUpdater::~IndexUpdater() {
   memory_.Change(database_, reported_, {});
@@ -55,6 +58,30 @@ void IndexUpdater::OnAllReplaced() {
   ReportMemory();
 }
 
+void IndexUpdater::OnFieldsAdded(std::shared_ptr<const Definition> definition) {
+  definition_ = std::move(definition);
+  index_->AddFields(definition_);
+  backfill_cursor_ = 0;
+  backfilled_ = 0;
+}
+
+IndexStatus IndexUpdater::Progress() const {
+  const auto rest = [](uint64_t all, uint64_t done) { return all - std::min(all, done); };
+  IndexStatus status = {.keys = scanning_ ? keys().size() : index_->size()};
+  if (scanning_) {
+    for (const slots::Slot slot : stale_.ToVector()) status.pending_keys += keys().slot_size(slot);
+    if (scan_cursor_ != 0)
+      status.pending_keys += rest(keys().slot_size(scan_slot_), scanned_in_slot_);
+  } else if (is_backfilling()) {
+    status.pending_keys = rest(status.keys, backfilled_);
+  } else {
+    return status;
+  }
+  // Writes make the estimates inexact, but only a complete index may have no pending key.
+  status.pending_keys = std::max<uint64_t>(status.pending_keys, 1);
+  return status;
+}
+
 bool IndexUpdater::IsCurrent() const {
   // An expired key or field stays in the keyspace for a while, but must not match any more.
   return !scanning_ && touched_.empty() && !index_->NextExpired(engine_.now_ms);
@@ -62,7 +89,8 @@ bool IndexUpdater::IsCurrent() const {
 
 bool IndexUpdater::LacksMemory() const {
   // A replica must hold whatever its primary holds, so the limit does not stop its build.
-  if (!scanning_ || engine_.memory_limit == nullptr || engine_.replication.is_replica) return false;
+  if (engine_.memory_limit == nullptr || engine_.replication.is_replica) return false;
+  if (!scanning_ && !is_backfilling()) return false;
   const auto exceeds = [](uint64_t used, uint64_t limit) {
     // A limit of 0 means none. Unlike adding a tenth to the limit, subtracting cannot overflow.
     return limit != 0 && used > limit && used - limit > limit / 10;
@@ -95,6 +123,26 @@ void IndexUpdater::ReduceBacklog(size_t backlog, Budget& budget) {
   MeasureMemory();
 }
 
+bool IndexUpdater::Backfill(Budget& budget) {
+  if (!is_backfilling()) return true;
+  if (needs_rebuild_ || LacksMemory()) return false;
+  needs_maintenance_ = true;
+  // A key that is no document cannot become one through further fields, so the walk is over the
+  // index. A document that moves behind the cursor has been read with all fields.
+  do {
+    const std::optional<DocId> doc = index_->NextDocument(backfill_cursor_);
+    if (!doc) {
+      complete_fields_ = definition_->fields.size();
+      break;
+    }
+    backfill_cursor_ = *doc + 1;
+    ++backfilled_;
+    UpdateIfAny(std::string(index_->KeyOf(*doc)), budget);
+  } while (!budget.ended());
+  MeasureMemory();
+  return !is_backfilling();
+}
+
 void IndexUpdater::Maintain(Budget& budget) {
   while (!budget.ended() && UpdateIfAny(index_->NextToCompact(), budget)) continue;
   const bool maintained = index_->Maintain(budget);
@@ -125,6 +173,7 @@ bool IndexUpdater::ScanStale(Budget& budget) {
       if (!next) next = stale_.First();
       if (!next) return true;
       scan_slot_ = *next;
+      scanned_in_slot_ = 0;
     }
     // An empty slot needs no memory, so the scan can pass it.
     if (pauses && keys().slot_size(scan_slot_) > 0) return false;
@@ -132,8 +181,10 @@ bool IndexUpdater::ScanStale(Budget& budget) {
     stale_.Remove(scan_slot_);
     scan_cursor_ = keys().Scan(scan_cursor_, scan_slot_, [&](const Entry& entry) {
       budget.Spend(kLookupNanos);
+      ++scanned_in_slot_;
       if (entry.is_string() || !index_->Covers(entry.key())) return;
-      index_->Update(entry.key(), scan_slot_, &entry, engine_.now_ms, budget);
+      const Entry* const document = PassesFilter(entry, budget) ? &entry : nullptr;
+      index_->Update(entry.key(), scan_slot_, document, engine_.now_ms, budget);
     });
   } while (budget.Spend(kLookupNanos / 10));
   return false;
@@ -142,9 +193,11 @@ bool IndexUpdater::ScanStale(Budget& budget) {
 void IndexUpdater::UpdateOldest(Budget& budget) {
   Update(touched_.oldest(), budget);
   touched_.RemoveOldest();
-  // Heavy writing can leave Maintain() too little time. Once two thirds of the index are garbage,
-  // each update also compacts one key, which bounds the memory.
-  if (measured_.uncounted > 2 * measured_.counted) UpdateIfAny(index_->NextToCompact(), budget);
+  // Heavy writing can leave Maintain() too little time. Once half of the index is garbage, each
+  // update also does a part of that work, which bounds the memory.
+  if (measured_.uncounted <= measured_.counted) return;
+  UpdateIfAny(index_->NextToCompact(), budget);
+  index_->FreeEmptySegments(budget);
 }
 
 bool IndexUpdater::UpdateIfAny(const std::optional<std::string>& key, Budget& budget) {
@@ -157,6 +210,7 @@ void IndexUpdater::Update(const HashedKey& key, Budget& budget) {
   // A stale slot must get no document, because the deletion of its key would go unnoticed.
   const Entry* entry = stale_.Contains(slot) ? nullptr : keys().FindRaw(key);
   if (entry == nullptr && evicted_ > 0) --evicted_;
+  if (entry != nullptr && !PassesFilter(*entry, budget)) entry = nullptr;
   index_->Update(key.bytes, slot, entry, engine_.now_ms, budget);
   budget.Spend(kLookupNanos);
 }

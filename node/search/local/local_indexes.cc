@@ -1,9 +1,24 @@
 #include "node/search/local/local_indexes.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
 namespace slotmesh::node::search {
+namespace {
+
+// True if an index of `before` can become one of `after` by a backfill.
+bool OnlyAddsFields(const Definition& before, Definition after) {
+  if (after.fields.size() <= before.fields.size()) return false;
+  while (after.fields.size() > before.fields.size()) {
+    // The new field could change what that name means in the FILTER.
+    if (before.filter.find(after.fields.back().name) != std::string::npos) return false;
+    after.fields.pop_back();
+  }
+  return after == before;
+}
+
+}  // namespace
 
 LocalIndexes::LocalIndexes(Engine& engine, KeyspaceListener& listener, Scheduler& scheduler,
                            IndexCatalog& catalog)
@@ -33,7 +48,7 @@ LocalIndexes::Totals LocalIndexes::Count() const {
   for (const auto& [definition, index] : indexes_) {
     const IndexUpdater& updater = index->updater();
     const IndexStats stats = updater.index().Stats();
-    totals.scanning += updater.is_scanning() ? 1 : 0;
+    totals.scanning += updater.is_scanning() || updater.is_backfilling() ? 1 : 0;
     totals.documents += stats.documents;
     totals.touched_keys += updater.backlog();
     totals.unlinked_vectors += stats.unlinked_vectors;
@@ -60,16 +75,27 @@ void LocalIndexes::SyncWithCatalog() {
   // An unchanged definition keeps its address, and so its index. What remains here is dropped.
   auto dropped = std::exchange(indexes_, {});
   by_database_.clear();
+  temporary_.clear();
   first_bytes_ = {};
   for (const auto& [database, definition] : catalog_.All()) {
     if (!engine_.keyspace.Has(database)) continue;
     std::shared_ptr<LiveIndex>& index = indexes_[definition.get()];
+    const auto is_predecessor = [&](const auto& entry) {
+      const IndexUpdater& old = entry.second->updater();
+      return old.database() == database && old.definition()->name == definition->name &&
+             OnlyAddsFields(*old.definition(), *definition);
+    };
     if (auto kept = dropped.extract(definition.get())) {
       index = std::move(kept.mapped());
+    } else if (const auto old = std::ranges::find_if(dropped, is_predecessor);
+               old != dropped.end()) {
+      index = std::move(dropped.extract(old).mapped());
+      index->OnFieldsAdded(definition);
     } else {
       index = std::make_shared<LiveIndex>(engine_, scheduler_, memory_, database, definition);
     }
     by_database_[database].push_back(index.get());
+    if (definition->temporary_seconds != 0) temporary_.push_back(index);
     for (const std::string& prefix : definition->prefixes) {
       if (prefix.empty()) {
         first_bytes_.fill(true);
@@ -81,6 +107,7 @@ void LocalIndexes::SyncWithCatalog() {
   // A query may still own such an index, and learns from Drop() that it must start over.
   for (const auto& [definition, index] : dropped) index->Drop();
   listener_.set_follower(indexes_.empty() ? nullptr : this);
+  if (!temporary_.empty() && on_temporary_) on_temporary_();
 }
 
 absl::Span<LiveIndex* const> LocalIndexes::IndexesOf(int database) const {

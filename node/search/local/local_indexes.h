@@ -8,8 +8,10 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
@@ -37,6 +39,12 @@ class LocalIndexes : private TouchListener {
   // Null if the database has neither an index nor an alias of that name. The result must not
   // outlive this object.
   std::shared_ptr<LiveIndex> Find(int database, std::string_view name) const;
+  // The indexes with TEMPORARY. `on_temporary` runs after each change of the catalog that leaves
+  // any, and must not use keys.
+  const std::vector<std::shared_ptr<LiveIndex>>& temporary() const { return temporary_; }
+  void set_on_temporary(std::function<void()> on_temporary) {
+    on_temporary_ = std::move(on_temporary);
+  }
   Totals Count() const;
   IndexBytes bytes() const { return memory_.total(); }
 
@@ -62,6 +70,8 @@ class LocalIndexes : private TouchListener {
   IndexMemory memory_;
   absl::flat_hash_map<const Definition*, std::shared_ptr<LiveIndex>> indexes_;
   absl::flat_hash_map<int, std::vector<LiveIndex*>> by_database_;
+  std::vector<std::shared_ptr<LiveIndex>> temporary_;
+  std::function<void()> on_temporary_;
   std::array<bool, 256> first_bytes_ = {};  // Of the keys that any index covers.
 };
 

@@ -1,5 +1,7 @@
 #include "node/search/local/scheduler.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace slotmesh::node::search {
@@ -44,13 +46,15 @@ void Scheduler::RunTurn() {
         ScheduledTask& task = *lane.front();
         lane.pop_front();
         task.place_.reset();
+        running_ = &task;
         task.Step(budget);
+        running_ = nullptr;
       } while (!lane.empty() && budget.Spend(kStepNanos));
     });
   }
   // The flag stayed set during the steps, so that their calls of Wake() posted nothing.
   turn_posted_ = false;
-  if (!ready_[0].empty() || !ready_[1].empty()) PostTurn();
+  if (std::ranges::any_of(ready_, [](const auto& lane) { return !lane.empty(); })) PostTurn();
   ArmTimer();
 }
 
@@ -67,13 +71,27 @@ void Scheduler::ArmTimer() {
 }
 
 ScheduledTask::~ScheduledTask() {
-  if (place_) lane_.erase(*place_);
+  if (place_) queue().erase(*place_);
+  if (scheduler_.running_ == this) scheduler_.running_ = nullptr;
   CancelAlarm();
 }
 
 void ScheduledTask::Wake() {
-  if (place_) return;
-  place_ = lane_.insert(lane_.end(), this);
+  const bool continues = scheduler_.running_ == this;
+  if (lane_ == Lane::kLongQueries && !continues) {
+    // A timeout, an answer or a cancellation must reach even a query that waits for its turn.
+    if (place_) queue().erase(*place_);
+    place_ = queue().insert(queue().begin(), this);
+  } else if (place_) {
+    return;
+  } else if (lane_ == Lane::kLongQueries) {
+    const size_t ahead = std::min(queue().size(), Scheduler::kLongQueriesRunningMax - 1);
+    place_ = queue().insert(std::next(queue().begin(), static_cast<ptrdiff_t>(ahead)), this);
+  } else {
+    if (lane_ == Lane::kQueries && continues && ++slices_ > Scheduler::kShortQuerySlicesMax)
+      lane_ = Lane::kLongQueries;
+    place_ = queue().insert(queue().end(), this);
+  }
   scheduler_.PostTurn();
 }
 

@@ -6,9 +6,10 @@
 // is over.
 //
 // In one turn of the event loop, each *lane* gets one slice, which its tasks use in rotation.
-// Indexing and queries have separate lanes, so that neither starves the other. Commands share a
-// further allowance of *inline* time, so that a short query replies without waiting for a turn.
-// Nothing is posted while no task has work. Engine thread only.
+// Indexing and queries have separate lanes, so that neither starves the other. A query that has
+// used several slices moves to a third lane, so that lookups never queue behind reports. Commands
+// share a further allowance of *inline* time, so that a short query replies without waiting for a
+// turn. Nothing is posted while no task has work. Engine thread only.
 #ifndef SLOTMESH_NODE_SEARCH_LOCAL_SCHEDULER_H_
 #define SLOTMESH_NODE_SEARCH_LOCAL_SCHEDULER_H_
 
@@ -31,13 +32,17 @@ namespace slotmesh::node::search {
 
 class ScheduledTask;
 
-enum class Lane : uint8_t { kIndexing = 0, kQueries = 1 };
+enum class Lane : uint8_t { kIndexing = 0, kQueries = 1, kLongQueries = 2 };
 
 class Scheduler {
  public:
-  // Two slices and the inline time normally add at most 1.6 ms to one turn of the event loop.
+  // Three slices and the inline time normally add at most 2 ms to one turn of the event loop.
   static constexpr int64_t kSliceNanos = 400'000;
   static constexpr int64_t kInlineNanosMax = 800'000;
+  // A query is long once it has asked for more slices than this.
+  static constexpr int kShortQuerySlicesMax = 8;
+  // Only so many long queries take turns. The others wait, before they have taken much memory.
+  static constexpr size_t kLongQueriesRunningMax = 32;
 
   struct Host {
     Clock& clock;
@@ -61,10 +66,11 @@ class Scheduler {
   void ArmTimer();
 
   const Host host_;
-  std::array<std::list<ScheduledTask*>, 2> ready_;   // By Lane.
+  std::array<std::list<ScheduledTask*>, 3> ready_;   // By Lane.
   std::multimap<int64_t, ScheduledTask*> sleeping_;  // By the time of the alarm.
   std::set<int64_t> timers_;  // When the delays that were requested from the host end.
   int64_t inline_ns_ = 0;     // Since the last turn.
+  const ScheduledTask* running_ = nullptr;
   bool turn_posted_ = false;
   Lifetime lifetime_;
 };
@@ -72,8 +78,7 @@ class Scheduler {
 // A task runs once after it was woken. It may be destroyed at any time, also in its own Step().
 class ScheduledTask {
  public:
-  ScheduledTask(Scheduler& scheduler, Lane lane)
-      : scheduler_(scheduler), lane_(scheduler.ready_[static_cast<size_t>(lane)]) {}
+  ScheduledTask(Scheduler& scheduler, Lane lane) : scheduler_(scheduler), lane_(lane) {}
   virtual ~ScheduledTask();
   ScheduledTask(const ScheduledTask&) = delete;
   ScheduledTask& operator=(const ScheduledTask&) = delete;
@@ -89,10 +94,12 @@ class ScheduledTask {
 
   virtual void Step(Budget& budget) = 0;
   void CancelAlarm();
+  std::list<ScheduledTask*>& queue() { return scheduler_.ready_[static_cast<size_t>(lane_)]; }
 
   Scheduler& scheduler_;
-  std::list<ScheduledTask*>& lane_;
-  std::optional<std::list<ScheduledTask*>::iterator> place_;  // In `lane_`, if it is woken.
+  Lane lane_;
+  int slices_ = 0;  // How often it has woken itself in Lane::kQueries.
+  std::optional<std::list<ScheduledTask*>::iterator> place_;  // In queue(), if it is woken.
   std::optional<std::multimap<int64_t, ScheduledTask*>::iterator> alarm_;
 };
 

@@ -15,11 +15,12 @@ constexpr int64_t kContainerNanos = 100;
 
 }  // namespace
 
-Matcher::Matcher(const Index& index, const Query& query, const Scope& scope)
-    : index_(index),
+Matcher::Matcher(const Snapshot& snapshot, const Query& query, const Scope& scope)
+    : snapshot_(snapshot),
+      index_(snapshot.index()),
       query_(query),
       scope_(scope),
-      plan_(index, query),
+      plan_(index_.definition(), index_.stop_words(), query),
       vector_matches_(query.vectors.size()) {}
 
 Matcher::~Matcher() = default;
@@ -39,6 +40,12 @@ bool Matcher::Visit(const TextStatistics* statistics, Budget& budget,
   return runner_.Run(budget, [&] { return VisitMatches(statistics); });
 }
 
+bool Matcher::VisitTags(FieldId field, Budget& budget,
+                        absl::FunctionRef<void(std::string_view)> visit) {
+  visit_tag_ = &visit;
+  return runner_.Run(budget, [&] { return VisitTerms(field); });
+}
+
 size_t Matcher::MemoryUsage() const {
   // A node of the tree is at least half full.
   constexpr size_t kBytesPerDistance = 2 * sizeof(std::pair<DocId, float>);
@@ -46,6 +53,7 @@ size_t Matcher::MemoryUsage() const {
   for (const VectorMatches& matches : vector_matches_)
     bytes += matches.docs.MemoryUsage() + matches.distances.size() * kBytesPerDistance;
   if (in_scope_) bytes += in_scope_->MemoryUsage();
+  if (all_documents_) bytes += all_documents_->MemoryUsage();
   if (search_) bytes += search_->MemoryUsage();
   if (scorer_) bytes += scorer_->MemoryUsage();
   return bytes;
@@ -53,46 +61,49 @@ size_t Matcher::MemoryUsage() const {
 
 Task Matcher::ApplyScope() {
   const bool has_all_slots =
-      scope_.slots == nullptr || scope_.slots->ContainsAll(index_.used_slots());
+      scope_.slots == nullptr || scope_.slots->ContainsAll(snapshot_.used_slots());
   if (in_scope_.has_value()) co_return;  // CollectStatistics() has applied it.
   // Except around a move, the scope has all documents, and the segments' own bitmaps serve.
   if (has_all_slots && scope_.excluded_keys.empty()) co_return;
   DocSet& docs = in_scope_.emplace();
-  for (size_t number = 0; number < index_.segments().size(); ++number) {
-    const Segment* const segment = index_.segments()[number].get();
+  for (size_t number = 0; number < snapshot_.segments().size(); ++number) {
+    const Segment* const segment = snapshot_.segments()[number].segment.get();
     if (segment == nullptr) continue;
+    const LiveDocs& live = *snapshot_.segments()[number].live;
     Bitmap& own = docs.segment(number);
-    segment->live().ForEach([&](LocalId doc) {
+    live.docs.ForEach([&](LocalId doc) {
       if (has_all_slots || scope_.slots->Contains(segment->SlotOf(doc))) own.Add(doc);
     });
-    co_await runner_.Spend(4 * segment->live_count());
+    co_await runner_.Spend(4 * live.count);
   }
   for (const std::string& key : scope_.excluded_keys) {
-    if (const auto doc = index_.Find(HashedName(key)))
+    if (const auto doc = snapshot_.Find(HashedName(key)))
       docs.segment(SegmentOf(*doc)).Remove(LocalOf(*doc));
     co_await runner_.Spend(kContainerNanos);
   }
 }
 
 const Bitmap& Matcher::InScope(size_t segment) {
-  return in_scope_.has_value() ? in_scope_->segment(segment) : index_.segments()[segment]->live();
+  return in_scope_.has_value() ? in_scope_->segment(segment)
+                               : snapshot_.segments()[segment].live->docs;
 }
 
 Task Matcher::SumStatistics(TextStatistics* statistics) {
   co_await ApplyScope();
   statistics->frequencies.resize(plan_.groups.size());
-  for (size_t number = 0; number < index_.segments().size(); ++number) {
-    const Segment* const segment = index_.segments()[number].get();
+  for (size_t number = 0; number < snapshot_.segments().size(); ++number) {
+    const Segment* const segment = snapshot_.segments()[number].segment.get();
     if (segment == nullptr) continue;
+    const LiveDocs& live = *snapshot_.segments()[number].live;
     const Bitmap& docs = InScope(number);
     // A segment's totals would include documents that another shard counts.
     if (in_scope_.has_value()) {
       statistics->documents += docs.Count();
       docs.ForEach([&](LocalId doc) { statistics->words += segment->InfoOf(doc).length; });
-      co_await runner_.Spend(2 * segment->live_count());
+      co_await runner_.Spend(2 * live.count);
     } else {
-      statistics->documents += segment->live_count();
-      statistics->words += segment->live_length();
+      statistics->documents += live.count;
+      statistics->words += live.length;
     }
     for (size_t group = 0; group < plan_.groups.size(); ++group) {
       if (plan_.groups[group].weight == 0) continue;  // It adds nothing to a score.
@@ -121,7 +132,7 @@ Task Matcher::FindMatches() {
       query_.filter.type == Clause::Type::kAll && !in_scope_ && !query_.only_keys;
   if (!is_unfiltered) {
     co_await ApplyFilter();
-    if (count_ != index_.size()) allowed = &matches_;
+    if (count_ != snapshot_.size()) allowed = &matches_;
   }
   co_await SearchVectors(ranges, allowed);
   matches_ = std::move(vector_matches_.back().docs);
@@ -132,19 +143,19 @@ Task Matcher::ApplyFilter() {
   DocSet listed;  // The documents of INKEYS.
   if (query_.only_keys.has_value()) {
     for (const std::string& key : *query_.only_keys) {
-      if (const auto doc = index_.Find(HashedName(key))) listed.Add(*doc);
+      if (const auto doc = snapshot_.Find(HashedName(key))) listed.Add(*doc);
       co_await runner_.Spend(kContainerNanos);
     }
   }
   if (!plan_.root.has_value()) co_return;  // A query of only stop words matches nothing.
   // Starting at the last segment lets each DocSet grow to its size at once.
-  for (size_t number = index_.segments().size(); number-- > 0;) {
-    const Segment* const segment = index_.segments()[number].get();
-    if (segment == nullptr) continue;
+  for (size_t number = snapshot_.segments().size(); number-- > 0;) {
+    const Snapshot::SegmentView& view = snapshot_.segments()[number];
+    if (view.segment == nullptr) continue;
     std::vector<const Bitmap*> in_range;
     for (size_t i = 0; i < query_.range_count(); ++i)
       in_range.push_back(&vector_matches_[i].docs.segment(number));
-    SegmentFilter filter(runner_, plan_, *segment, std::move(in_range));
+    SegmentFilter filter(runner_, plan_, view, std::move(in_range));
     Bitmap& matches = matches_.segment(number);
     co_await filter.Evaluate(*plan_.root, InScope(number), &matches);
     if (query_.only_keys.has_value()) matches.Intersect(listed.segment(number));
@@ -154,14 +165,23 @@ Task Matcher::ApplyFilter() {
 
 Task Matcher::SearchVectors(size_t query, const DocSet* allowed) {
   const VectorQuery& wanted = query_.vectors[query];
+  // A search without a set would also find documents from outside the snapshot. Most end before the
+  // index can change, so the set is made only when it is needed.
+  const auto all_documents = [this] { return &all_documents_.emplace(snapshot_.AllDocuments()); };
+  if (allowed == nullptr && !snapshot_.has_all_vectors()) allowed = all_documents();
   VectorSearch& search = search_.emplace(index_.vectors(wanted.field), wanted, allowed);
-  // The search spends the budget itself. Spending nothing then pauses this coroutine.
-  while (!search.Run(runner_.budget())) co_await runner_.Spend(0);
+  while (!search.Run(runner_.budget())) {
+    if (allowed == nullptr) {
+      allowed = all_documents();
+      search.set_allowed(allowed);
+    }
+    co_await runner_.Spend(0);  // The search has spent the budget itself.
+  }
   // The search also returns all hits that tie with the farthest. Keys choose among those, so that
   // the result does not depend on the shards.
   const auto is_nearer = [this](const VectorHit& a, const VectorHit& b) {
     return a.distance != b.distance ? a.distance < b.distance
-                                    : index_.KeyOf(a.doc) < index_.KeyOf(b.doc);
+                                    : query_.KeyPrecedes(index_.KeyOf(a.doc), index_.KeyOf(b.doc));
   };
   const size_t count = wanted.count.value_or(SIZE_MAX);
   const bool has_surplus = search.hits().size() > count;
@@ -185,9 +205,9 @@ Task Matcher::SearchVectors(size_t query, const DocSet* allowed) {
 
 Task Matcher::VisitMatches(const TextStatistics* statistics) {
   SegmentScorer& scorer = scorer_.emplace(runner_, index_.definition(), query_, plan_, statistics);
-  for (size_t number = 0; number < index_.segments().size(); ++number) {
+  for (size_t number = 0; number < snapshot_.segments().size(); ++number) {
     if (matches_.segment(number).empty()) continue;
-    co_await scorer.Score(*index_.segments()[number], matches_.segment(number));
+    co_await scorer.Score(*snapshot_.segments()[number].segment, matches_.segment(number));
     for (absl::Span<const ScoredDoc> left = scorer.scored(); !left.empty();) {
       left = VisitSome(number, left);
       co_await runner_.Spend(0);
@@ -196,10 +216,24 @@ Task Matcher::VisitMatches(const TextStatistics* statistics) {
   scorer_.reset();
 }
 
+Task Matcher::VisitTerms(FieldId field) {
+  for (size_t number = 0; number < snapshot_.segments().size(); ++number) {
+    if (matches_.segment(number).empty()) continue;
+    const TermIndex& index = *snapshot_.segments()[number].segment->field(field).terms;
+    const auto is_match = [&](LocalId doc) { return matches_.segment(number).Contains(doc); };
+    for (TermId term = 0; term < index.terms().names().size(); ++term) {
+      const absl::Span<const LocalId> postings = index.PostingsOf(term);
+      const auto first = std::ranges::find_if(postings, is_match);
+      if (first != postings.end()) (*visit_tag_)(index.terms().names()[term]);
+      co_await runner_.Spend(20 + 2 * (first - postings.begin()));
+    }
+  }
+}
+
 // This loop runs for each match. Outside a coroutine, its variables can stay in registers.
 absl::Span<const ScoredDoc> Matcher::VisitSome(size_t segment,
                                                absl::Span<const ScoredDoc> matches) {
-  const Segment& owner = *index_.segments()[segment];
+  const Segment& owner = *snapshot_.segments()[segment].segment;
   absl::InlinedVector<float, 4> distances(vector_matches_.size());
   do {
     const ScoredDoc& match = matches.front();

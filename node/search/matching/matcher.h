@@ -6,8 +6,7 @@
 // matches, which a request that only counts can skip. Both are coroutines (task.h), so they can
 // pause inside nested loops. A method that takes a budget returns true once it is done.
 //
-// Engine thread only. A matcher borrows its arguments, and the index must not change while it
-// exists.
+// Engine thread only. A matcher borrows its arguments.
 #ifndef SLOTMESH_NODE_SEARCH_MATCHING_MATCHER_H_
 #define SLOTMESH_NODE_SEARCH_MATCHING_MATCHER_H_
 
@@ -38,7 +37,7 @@ struct Scope {
 
 struct Hit {
   DocId doc;
-  std::string_view key;  // Valid while the index is unchanged.
+  std::string_view key;  // Valid during the visit.
   double score;
   // For each of Query::vectors, or NaN. Valid during the visit.
   absl::Span<const float> distances;
@@ -46,7 +45,9 @@ struct Hit {
 
 class Matcher {
  public:
-  Matcher(const Index& index, const Query& query, const Scope& scope);
+  // REQUIRES: the snapshot has the keys if the scope or the query lists any, and the vectors if the
+  // query searches them.
+  Matcher(const Snapshot& snapshot, const Query& query, const Scope& scope);
   ~Matcher();
 
   // Fills *statistics, which starts empty. It may precede Match().
@@ -59,6 +60,9 @@ class Matcher {
   // Without statistics, words add nothing to the scores. REQUIRES: Match() is done.
   bool Visit(const TextStatistics* statistics, Budget& budget,
              absl::FunctionRef<void(const Hit&)> visit);
+  // Visits the tags that the matches have in this field, some of them several times. REQUIRES:
+  // Match() is done.
+  bool VisitTags(FieldId field, Budget& budget, absl::FunctionRef<void(std::string_view)> visit);
   size_t MemoryUsage() const;
 
  private:
@@ -76,9 +80,11 @@ class Matcher {
   // `allowed` is null for all documents.
   Task SearchVectors(size_t query, const DocSet* allowed);
   Task VisitMatches(const TextStatistics* statistics);
+  Task VisitTerms(FieldId field);
   // Returns the matches that are left when the slice ends.
   absl::Span<const ScoredDoc> VisitSome(size_t segment, absl::Span<const ScoredDoc> matches);
 
+  const Snapshot& snapshot_;
   const Index& index_;
   const Query& query_;
   const Scope scope_;
@@ -88,10 +94,13 @@ class Matcher {
   std::vector<VectorMatches> vector_matches_;  // For each of Query::vectors.
   DocSet matches_;
   uint64_t count_ = 0;
-  // These two belong to the running coroutine. They are members so that MemoryUsage() sees them.
+  // These three belong to the running coroutine. They are members so that MemoryUsage() sees them.
+  std::optional<DocSet> all_documents_;
   std::optional<VectorSearch> search_;
   std::optional<SegmentScorer> scorer_;
-  const absl::FunctionRef<void(const Hit&)>* visit_ = nullptr;  // Of the present slice.
+  // The functions of the present slice.
+  const absl::FunctionRef<void(const Hit&)>* visit_ = nullptr;
+  const absl::FunctionRef<void(std::string_view)>* visit_tag_ = nullptr;
   SliceRunner runner_;
 };
 

@@ -53,7 +53,8 @@ class MatcherTest : public testing::Test {
 
   Scores Find(const Clause& filter, const Scope& scope = {}) {
     const Query query = {filter};
-    Matcher matcher(index_, query, scope);
+    const Snapshot snapshot(index_, {.keys = true});
+    Matcher matcher(snapshot, query, scope);
     TextStatistics statistics;
     Scores scores;
     const auto add = [&](const Hit& hit) {
@@ -212,7 +213,7 @@ TEST_F(MatcherTest, AgreesWithAScanWhileSegmentsAreCompacted) {
       expected += slots.Contains(slot_of(name)) && own.Satisfies(clause) ? name : "";
     ASSERT_EQ(Keys(clause, {&slots}), expected) << "step " << step;
   }
-  EXPECT_LE(index_.segments().size(), 2);
+  EXPECT_LE(Snapshot(index_, {}).segments().size(), 2);
   EXPECT_LT(index_.MemoryUsage(), 300 << 10);
 }
 

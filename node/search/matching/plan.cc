@@ -18,8 +18,8 @@ bool IsEvaluatedLast(const PlanNode& node) {
 
 class Planner {
  public:
-  Planner(const Index& index, const Query& query, Plan& plan)
-      : index_(index), query_(query), groups_(plan.groups) {}
+  Planner(const Definition& definition, const StopWords& stop_words, const Query& query, Plan& plan)
+      : definition_(definition), stop_words_(stop_words), query_(query), groups_(plan.groups) {}
 
   // Returns nothing for a clause that has only stop words. Its parent then ignores it.
   std::optional<PlanNode> Build(const Clause& clause, double weight) {
@@ -39,7 +39,9 @@ class Planner {
     node.end_group = groups_.size();
     if (clause.type == Clause::Type::kWord && node.first_group == node.end_group)
       return std::nullopt;
-    if (!clause.children.empty() && node.children.empty()) return std::nullopt;
+    // An intersection without children stands for a word of only punctuation.
+    if ((!clause.children.empty() || clause.type == Clause::Type::kAnd) && node.children.empty())
+      return std::nullopt;
     // With a slop, the order of the children is the order of the words in the text.
     if (clause.type == Clause::Type::kAnd && !clause.slop.has_value())
       std::ranges::sort(node.children, {}, IsEvaluatedLast);
@@ -48,19 +50,18 @@ class Planner {
 
  private:
   void AddTag(const Clause& clause, Pattern tag) {
-    if (!index_.definition().fields[clause.fields[0]].case_sensitive) tag.text = FoldCase(tag.text);
+    if (!definition_.fields[clause.fields[0]].case_sensitive) tag.text = ToLowerCase(tag.text);
     groups_.push_back({clause.fields, std::move(tag)});
   }
 
   void AddWord(const Clause& clause, Pattern word, double weight) {
-    word.text = FoldCase(word.text);
+    word.text = FoldCase(word.text, CasingOf(definition_.language));
     const bool is_exact = word.form == Pattern::Form::kExact;
-    if (is_exact && !query_.keeps_stop_words && index_.stop_words().Contains(word.text)) return;
-    const Definition& definition = index_.definition();
-    const auto has_stems = [&](FieldId field) { return !definition.fields[field].no_stem; };
+    if (is_exact && !query_.keeps_stop_words && stop_words_.Contains(word.text)) return;
+    const auto has_stems = [&](FieldId field) { return !definition_.fields[field].no_stem; };
     if (is_exact && !clause.verbatim && std::ranges::any_of(clause.fields, has_stems)) {
       if (!stemmer_)
-        stemmer_.emplace(query_.language.empty() ? definition.language : query_.language);
+        stemmer_.emplace(query_.language.empty() ? definition_.language : query_.language);
       // The index does not list a stem among its own inflections, so it needs a group of its own.
       const Pattern stem = {std::string(stemmer_->Stem(word.text))};
       groups_.push_back({clause.fields, stem, /*means_inflections=*/true, weight});
@@ -70,7 +71,8 @@ class Planner {
     groups_.push_back({.fields = clause.fields, .pattern = std::move(word), .weight = weight});
   }
 
-  const Index& index_;
+  const Definition& definition_;
+  const StopWords& stop_words_;
   const Query& query_;
   decltype(Plan::groups)& groups_;
   std::optional<Stemmer> stemmer_;
@@ -78,7 +80,7 @@ class Planner {
 
 }  // namespace
 
-Plan::Plan(const Index& index, const Query& query)
-    : root(Planner(index, query, *this).Build(query.filter, 1)) {}
+Plan::Plan(const Definition& definition, const StopWords& stop_words, const Query& query)
+    : root(Planner(definition, stop_words, query, *this).Build(query.filter, 1)) {}
 
 }  // namespace slotmesh::node::search

@@ -11,8 +11,8 @@
 
 #include "absl/container/inlined_vector.h"
 #include "absl/types/span.h"
-#include "node/search/indexes/index.h"
 #include "node/search/parser/query.h"
+#include "node/search/text/stop_words.h"
 
 namespace slotmesh::node::search {
 
@@ -35,7 +35,7 @@ struct PlanNode {
 };
 
 struct Plan {
-  Plan(const Index& index, const Query& query);
+  Plan(const Definition& definition, const StopWords& stop_words, const Query& query);
 
   absl::Span<const TermGroup> GroupsOf(const PlanNode& node) const {
     return {groups.data() + node.first_group, node.end_group - node.first_group};

@@ -1,8 +1,9 @@
 // Text scores. BM25STD is Okapi BM25 with Lucene's inverse document frequency, k1 = 1.2 and b =
-// 0.75.
+// 0.75. The other scorers follow RediSearch's manual and replies.
 //
 // Each word of the query that a document has adds to its score, unless it is negated. The sum is
-// multiplied by the document's own score. Thread-compatible. A scorer and its tasks borrow their
+// multiplied by the document's own score. DISMAX alone takes only the best alternative of a union,
+// and ignores the document's score. Thread-compatible. A scorer and its tasks borrow their
 // arguments.
 #ifndef SLOTMESH_NODE_SEARCH_MATCHING_SCORING_H_
 #define SLOTMESH_NODE_SEARCH_MATCHING_SCORING_H_
@@ -25,8 +26,12 @@ struct TextStatistics {
   std::vector<uint64_t> frequencies;  // The query and the definition decide its size.
 };
 
+// False if each match has just its document's own score.
+bool ScoresWords(const Query& query);
 // True if the query's scores depend on TextStatistics.
-bool NeedsStatistics(const Query& query);
+inline bool NeedsStatistics(const Query& query) {
+  return query.scorer != Scorer::kDisMax && ScoresWords(query);
+}
 
 struct ScoredDoc {
   LocalId doc;
@@ -42,15 +47,16 @@ class SegmentScorer {
   // Replaces scored() with the matches of this segment.
   Task Score(const Segment& segment, const Bitmap& matches);
   const std::vector<ScoredDoc>& scored() const { return scored_; }
-  size_t MemoryUsage() const {
-    return MemoryOf(scored_) + MemoryOf(frequencies_) +
-           (ranks_ == nullptr ? 0 : kSegmentDocsMax * sizeof(uint16_t));
-  }
+  size_t MemoryUsage() const;
 
  private:
   // Count() sums one group's term frequencies, and AddCounted() turns them into scores.
   void Count(const Bitmap& matches, FieldId field, absl::Span<const LocalId> postings);
   void AddCounted(const Segment& segment, size_t group);
+  Task CountGroup(const Segment& segment, const Bitmap& matches, const TermGroup& group);
+  Task SumGroups(const Segment& segment, const Bitmap& matches);
+  // Appends the node's scores to `partial_scores_`.
+  Task PushDisMax(const Segment& segment, const Bitmap& matches, const PlanNode& node);
   double HighestFrequency(const Segment& segment, LocalId doc) const;
 
   SliceRunner& runner_;
@@ -60,8 +66,9 @@ class SegmentScorer {
   const TextStatistics* const statistics_;
 
   std::vector<ScoredDoc> scored_;
-  std::unique_ptr<uint16_t[]> ranks_;  // For each match, its place in `scored_`.
-  std::vector<double> frequencies_;    // Of the present group, by rank.
+  std::unique_ptr<uint16_t[]> ranks_;                // For each match, its place in `scored_`.
+  std::vector<double> frequencies_;                  // Of the present group, by rank.
+  std::vector<std::vector<double>> partial_scores_;  // For DISMAX: by rank, for each open node.
 };
 
 }  // namespace slotmesh::node::search

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -88,10 +89,14 @@ bool IsChoiceOfWords(const PlanNode& node) {
 
 // The next two do one step of a loop. Outside a coroutine, their variables can stay in registers.
 
-template <typename Iterator>
-Iterator AddSome(Iterator next, Iterator end, Bitmap* docs) {
+// Adds documents from `from` on. Returns the next posting, or nothing at the end of the range. An
+// iterator would not survive new documents.
+std::optional<NumberIndex::Posting> AddSome(const NumberIndex& index, NumberIndex::Posting from,
+                                            double max, Bitmap* docs) {
+  auto next = index.ascending().lower_bound(from);
+  const auto end = index.ascending().upper_bound({max, kSegmentDocsMax - 1});
   for (int i = 0; i < kItemsPerStep && next != end; ++i, ++next) docs->Add(next->second);
-  return next;
+  return next == end ? std::nullopt : std::optional(*next);
 }
 
 // Returns true once the text has the words near each other.
@@ -191,10 +196,13 @@ Task SegmentFilter::KeepNear(const PlanNode& node, Bitmap* matches) {
   for (size_t doc = candidates.Next(0); doc < kSegmentDocsMax; doc = candidates.Next(doc + 1)) {
     for (const FieldId field : fields) {
       if (is_phrase || field == *fields.begin()) proximity.Reset();
-      TermIndex::Text text = segment_.field(field).terms->TextOf(doc);
-      while (text.units > 0 && !matches->Contains(doc)) {
-        co_await runner_.Spend(50 + node.children.size() * text.units);
+      // The text is looked up again after each step, because a pause may invalidate it.
+      for (uint32_t units = UINT32_MAX; units > 0 && !matches->Contains(doc);) {
+        TermIndex::Text text = segment_.field(field).terms->TextOf(doc, units);
+        const size_t nanos = 50 + node.children.size() * text.units;
         if (FeedSome(field, &text, proximity)) matches->Add(doc);
+        units = text.units;
+        co_await runner_.Spend(nanos);
       }
     }
   }
@@ -205,7 +213,7 @@ Task SegmentFilter::AddInRange(const Clause& clause, const Bitmap& candidates, B
   const NumberRange range = clause.numbers;
   if (!(range.min <= range.max)) co_return;
   // The segment knows the size of its live set, which saves counting the bits.
-  const size_t count = &candidates == &segment_.live() ? segment_.live_count() : candidates.Count();
+  const size_t count = &candidates == &live_.docs ? live_.count : candidates.Count();
   // Among few candidates, testing each one's number is cheaper than walking a range that may be
   // wide. FirstOf() has only one number of a document, so arrays rule that out.
   constexpr size_t kDocsPerCandidateMin = 16;
@@ -216,9 +224,8 @@ Task SegmentFilter::AddInRange(const Clause& clause, const Bitmap& candidates, B
     co_await runner_.Spend(5 * count);
     co_return;
   }
-  const auto end = index.ascending().upper_bound({range.max, kSegmentDocsMax - 1});
-  for (auto next = index.ascending().lower_bound({range.min, 0}); next != end;) {
-    next = AddSome(next, end, matches);
+  for (std::optional<NumberIndex::Posting> next({range.min, 0}); next;) {
+    next = AddSome(index, *next, range.max, matches);
     co_await runner_.Spend(4 * kItemsPerStep);
   }
 }
@@ -232,7 +239,11 @@ Task SegmentFilter::AddInCircle(const Clause& clause, Bitmap* matches) {
     auto place = places.lower_bound({cell.begin, 0});
     for (double distance = 0; place != places.end() && place->first < cell.end; ++place) {
       if (Covers(shape, GeoPlace(place->first), &distance)) matches->Add(place->second);
-      co_await runner_.Spend(50);
+      if (runner_.budget().Spend(50)) continue;
+      // New places may invalidate the iterator during the pause.
+      const NumberIndex::Posting last = *place;
+      co_await runner_.Spend(0);
+      place = places.find(last);
     }
   }
 }

@@ -6,7 +6,7 @@
 
 #include <vector>
 
-#include "node/search/indexes/segment.h"
+#include "node/search/indexes/snapshot.h"
 #include "node/search/matching/plan.h"
 #include "node/search/matching/task.h"
 
@@ -15,9 +15,13 @@ namespace slotmesh::node::search {
 class SegmentFilter {
  public:
   // `in_range` has the segment's documents for each VECTOR_RANGE.
-  SegmentFilter(SliceRunner& runner, const Plan& plan, const Segment& segment,
+  SegmentFilter(SliceRunner& runner, const Plan& plan, const Snapshot::SegmentView& view,
                 std::vector<const Bitmap*> in_range)
-      : runner_(runner), plan_(plan), segment_(segment), in_range_(std::move(in_range)) {}
+      : runner_(runner),
+        plan_(plan),
+        segment_(*view.segment),
+        live_(*view.live),
+        in_range_(std::move(in_range)) {}
 
   // Fills the empty *matches with those of the candidates that satisfy the node.
   Task Evaluate(const PlanNode& node, const Bitmap& candidates, Bitmap* matches);
@@ -32,6 +36,7 @@ class SegmentFilter {
   SliceRunner& runner_;
   const Plan& plan_;
   const Segment& segment_;
+  const LiveDocs& live_;
   const std::vector<const Bitmap*> in_range_;
 };
 

@@ -12,6 +12,8 @@ std::string_view FixedStart(const Pattern& pattern) {
   return pattern.form == Pattern::Form::kPrefix ? text : "";
 }
 
+}  // namespace
+
 bool Fits(const Pattern& pattern, std::string_view term) {
   switch (pattern.form) {
     case Pattern::Form::kPrefix:
@@ -30,8 +32,6 @@ bool Fits(const Pattern& pattern, std::string_view term) {
   return term == pattern.text;
 }
 
-}  // namespace
-
 Task FindTerms(SliceRunner& runner, const TermIndex& index, const TermGroup& group,
                TermIds* terms) {
   const Pattern& pattern = group.pattern;
@@ -47,7 +47,11 @@ Task FindTerms(SliceRunner& runner, const TermIndex& index, const TermGroup& gro
       const std::string_view text = index.terms().names()[*term];
       if (!text.starts_with(start)) break;
       if (Fits(pattern, text)) terms->push_back(*term);
-      co_await runner.Spend(20 + text.size() * pattern.text.size());
+      if (runner.budget().Spend(20 + text.size() * pattern.text.size())) continue;
+      // New terms may invalidate the iterator during the pause.
+      const TermId last = *term;
+      co_await runner.Spend(0);
+      term = sorted.find(last);
     }
   }
   co_await runner.Spend(50);

@@ -2,11 +2,16 @@
 #ifndef SLOTMESH_NODE_SEARCH_MATCHING_TERMS_H_
 #define SLOTMESH_NODE_SEARCH_MATCHING_TERMS_H_
 
+#include <string_view>
+
 #include "node/search/indexes/segment.h"
 #include "node/search/matching/plan.h"
 #include "node/search/matching/task.h"
 
 namespace slotmesh::node::search {
+
+// True if the folded term is one that the folded pattern stands for.
+bool Fits(const Pattern& pattern, std::string_view term);
 
 // Appends to *terms. A pattern expands to all its terms, because a cap on their number would make
 // the result depend on how the documents are spread over shards.

@@ -9,6 +9,7 @@ cc_folder(
         "aggregate_steps.cc": COLD,
         "definition_words.cc": COLD,
         "expression_parser.cc": COLD,
+        "hybrid_words.cc": COLD,
     },
     deps = [
         "//node/data",

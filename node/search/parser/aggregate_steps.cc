@@ -39,7 +39,7 @@ std::string NameOfReducer(const StepWords& words) {
   std::string name = StrCat("__generated_alias", words.text);
   for (size_t i = 0; i < words.list.size(); ++i)
     name.append(i == 0 ? "" : ",").append(WithoutAt(words.list[i]));
-  return FoldCase(name);
+  return ToLowerCase(name);
 }
 
 class AggregateParser {
@@ -89,7 +89,7 @@ class AggregateParser {
       const std::optional<ColumnId> shown = builder_.FindShown(name);
       const std::string_view alias = ReadAlias(in).value_or(name);
       if (!shown) {
-        builder_.Show(alias, builder_.AddValue(name));
+        builder_.Show(alias, builder_.AddLoaded(name));
       } else if (alias != name) {
         // The property exists already, and may be computed. Its new name gets a copy of it.
         builder_.Apply({.type = Expression::Type::kColumn, .column = *shown}, alias);

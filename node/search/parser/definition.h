@@ -62,6 +62,15 @@ struct Definition {
   double default_score = 1;
   std::string score_field;                             // An identifier, or empty.
   std::optional<std::vector<std::string>> stop_words;  // Absent: the default ones.
+  std::string filter;  // An expression that a document must satisfy, or empty.
+  uint32_t temporary_seconds =
+      0;  // Unused for so long, it is dropped with its documents. 0: never.
+  // These save memory in RediSearch. Here they only appear in FT.INFO, and the last two forbid
+  // highlighting.
+  bool no_frequencies = false;
+  bool no_fields = false;
+  bool no_offsets = false;
+  bool no_highlights = false;
   std::vector<Field> fields;
 };
 

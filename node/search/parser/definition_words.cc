@@ -29,8 +29,8 @@ std::vector<std::string> ReadNames(WordReader& in, size_t max, std::string_view 
   return names;
 }
 
-void CheckJsonPath(std::string_view text, FirstError& error) {
-  const absl::Status status = json::Path().Parse(text);
+void CheckJsonPath(const std::string& text, FirstError& error) {
+  const absl::Status status = json::Path().Parse(PathOf(text));
   if (!status.ok()) error.Fail("Invalid JSONPath '", text, "': ", status.message());
 }
 
@@ -173,10 +173,22 @@ void ReadIndexOption(WordReader& in, Definition& definition) {
     definition.score_field = CheckedName(in.Word(), in.error());
   } else if (in.Take("STOPWORDS")) {
     definition.stop_words = ReadNames(in, kStopWordsMax, "stop words");
-    for (std::string& word : *definition.stop_words) word = CheckedName(FoldCase(word), in.error());
-  } else if (!in.Take("MAXTEXTFIELDS") && !in.Take("NOHL")) {  // Both hold for every index.
-    in.RefuseAny({"FILTER", "LANGUAGE_FIELD", "PAYLOAD_FIELD", "TEMPORARY", "NOOFFSETS", "NOFIELDS",
-                  "NOFREQS", "SKIPINITIALSCAN", "INDEXALL", "ASYNC"});
+    for (std::string& word : *definition.stop_words)
+      word = CheckedName(ToLowerCase(word), in.error());
+  } else if (in.Take("FILTER")) {
+    definition.filter = in.Word();
+  } else if (in.Take("TEMPORARY")) {
+    definition.temporary_seconds = in.Integer(1, INT32_MAX);
+  } else if (in.Take("NOFREQS")) {
+    definition.no_frequencies = true;
+  } else if (in.Take("NOFIELDS")) {
+    definition.no_fields = true;
+  } else if (in.Take("NOOFFSETS")) {
+    definition.no_offsets = true;
+  } else if (in.Take("NOHL")) {
+    definition.no_highlights = true;
+  } else if (!in.Take("MAXTEXTFIELDS")) {  // It holds for every index.
+    in.RefuseAny({"LANGUAGE_FIELD", "PAYLOAD_FIELD", "SKIPINITIALSCAN", "INDEXALL", "ASYNC"});
     in.FailUnknown();
   }
 }
@@ -251,6 +263,10 @@ std::vector<std::string> DefinitionWords(const Definition& definition) {
               {"LANGUAGE", definition.language, "SCORE", DoubleText(definition.default_score)});
   if (!definition.score_field.empty()) AppendWords(words, {"SCORE_FIELD", definition.score_field});
   if (definition.stop_words) AppendCounted(words, "STOPWORDS", *definition.stop_words);
+  if (!definition.filter.empty()) AppendWords(words, {"FILTER", definition.filter});
+  if (definition.temporary_seconds != 0)
+    AppendWords(words, {"TEMPORARY", StrCat(definition.temporary_seconds)});
+  AppendWords(words, FlagsOf(definition));
   words.emplace_back("SCHEMA");
   for (const Field& field : definition.fields) AppendField(words, field, definition.on_json);
   return words;

@@ -28,7 +28,10 @@ std::string Numbered(size_t count, std::string_view suffix) {
 
 TEST(DefinitionWords, TheStoredFormHasEveryOptionAndReadsBackEqual) {
   const std::pair<const char*, const char*> cases[] = {
-      {"i nohl schema a text b tag",
+      {"i nohl nooffsets temporary 5 nofields filter @a>1 nofreqs schema a geo",
+       "i ON HASH PREFIX 1 '' LANGUAGE english SCORE 1 FILTER @a>1 TEMPORARY 5 NOFREQS NOFIELDS "
+       "NOOFFSETS NOHL SCHEMA a AS a GEO"},
+      {"i maxtextfields schema a text b tag",
        "i ON HASH PREFIX 1 '' LANGUAGE english SCORE 1 SCHEMA a AS a TEXT WEIGHT 1 b AS b TAG "
        "SEPARATOR ,"},
       {"i stopwords 1 Der score_field s score 0.1 language German prefix 2 a b schema a as b text "
@@ -56,7 +59,8 @@ TEST(DefinitionWords, AnErrorNamesItsCause) {
       {"i SCHEMA a TEXT a TAG", "Duplicate field"},
       {"i ON JSON SCHEMA $[ TEXT", "Invalid JSONPath"},
       {"i ON JSON SCORE_FIELD $[ SCHEMA $.a TEXT", "Invalid JSONPath"},
-      {"i FILTER 1 SCHEMA a TEXT", "FILTER is not supported"},
+      {"i LANGUAGE_FIELD l SCHEMA a TEXT", "LANGUAGE_FIELD is not supported"},
+      {"i TEMPORARY 0 SCHEMA a TEXT", "for TEMPORARY"},
       {"i LANGUAGE chinese SCHEMA a TEXT", "LANGUAGE chinese is not supported"},
       {"i SCHEMA a TEXT PHONETIC dm:en", "PHONETIC is not supported"},
       {"i SCHEMA a GEOSHAPE", "GEOSHAPE is not supported"},

@@ -31,32 +31,30 @@ std::optional<Pattern> ScanWildcard(Scanner& in) {
   return Pattern{std::string(text.value_or("")), Pattern::Form::kWildcard};
 }
 
-std::optional<std::string> ScanParameterOrQuoted(Scanner& in) {
-  if (in.TakeAdjacent("$")) return Unescaped(in.Parameter());
-  if (const auto text = in.Quoted('"')) return Unescaped(*text);
-  if (const auto text = in.Quoted('\'')) return Unescaped(*text);
-  return std::nullopt;
-}
-
 // A number is one word, with its sign and its point.
 std::string ScanPlainWord(Scanner& in) {
+  if (in.TakeAdjacent("$")) return Unescaped(in.Parameter());
   const size_t size = in.NumberSize();
   return size > in.WordSize() ? std::string(in.TakeBytes(size)) : in.Word();
 }
 
-// The blanks between a tag's words count as one.
+// A tag may have several words or parameters. The blanks between two count as one.
 std::string ScanPlainTag(Scanner& in) {
-  std::string tag = in.Word(kPlainInTags);
-  while (!in.SkipBlanks().empty() && in.WordSize(kPlainInTags) > 0) {
-    tag.append(" ").append(in.Word(kPlainInTags));
+  std::string tag;
+  while (true) {
+    tag += in.TakeAdjacent("$") ? Unescaped(in.Parameter()) : in.Word(kPlainInTags);
+    const size_t end = in.offset();
+    const bool has_more = in.Sees("$") || in.WordSize(kPlainInTags) > 0;
+    if (!has_more || in.offset() == end) return tag;
+    tag += ' ';
   }
-  return tag;
 }
 
 Pattern ScanWithStars(Scanner& in, std::string (&scan_plain)(Scanner&)) {
   const bool open_start = in.Take("*");
-  std::optional<std::string> text = ScanParameterOrQuoted(in);
-  Pattern pattern = {text ? *std::move(text) : scan_plain(in)};
+  std::optional<std::string_view> quoted = in.Quoted('"');
+  if (!quoted) quoted = in.Quoted('\'');
+  Pattern pattern = {quoted ? Unescaped(*quoted) : scan_plain(in)};
   if (in.TakeAdjacent("*")) {
     pattern.form = open_start ? Pattern::Form::kInfix : Pattern::Form::kPrefix;
   } else if (open_start) {
@@ -82,8 +80,8 @@ Pattern ScanWordPattern(Scanner& in, int dialect) {
   int edits = 0;
   while (edits < kFuzzyEditsMax && in.Take("%")) ++edits;
   if (edits == 0) return ScanWithStars(in, ScanPlainWord);
-  Pattern fuzzy = {in.Take("$") ? Unescaped(in.Parameter()) : ScanPlainWord(in),
-                   Pattern::Form::kFuzzy, edits};
+  in.SkipBlanks();
+  Pattern fuzzy = {ScanPlainWord(in), Pattern::Form::kFuzzy, edits};
   for (int i = 0; i < edits; ++i) in.Expect("%");
   return fuzzy;
 }
@@ -129,18 +127,17 @@ Circle ScanCircle(Scanner& in) {
   return circle;
 }
 
-VectorQuery ScanVector(Scanner& in, const Definition& definition, FieldId field) {
+VectorQuery VectorQueryOf(std::string_view blob, const Definition& definition, FieldId field,
+                          FirstError& error) {
   constexpr std::string_view kFault = "Error parsing vector similarity query: query vector ";
   const VectorOptions& options = definition.fields[field].vector;
   VectorQuery query = {
       .field = field, .ef_runtime = options.ef_runtime, .epsilon = options.epsilon};
-  in.Expect("$");
-  const std::string_view blob = in.Parameter();
   if (blob.size() != VectorBlobSize(options)) {
-    in.error().Fail(kFault, "blob size (", blob.size(), ") does not match index's expected size (",
-                    VectorBlobSize(options), ").");
+    error.Fail(kFault, "blob size (", blob.size(), ") does not match index's expected size (",
+               VectorBlobSize(options), ").");
   } else if (!DecodeVector(blob, options, &query.vector)) {
-    in.error().Fail(kFault, "has a number that is not finite");
+    error.Fail(kFault, "has a number that is not finite");
   }
   return query;
 }

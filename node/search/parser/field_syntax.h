@@ -22,8 +22,9 @@ NumberRange ScanNumberRange(Scanner& in);
 std::optional<NumberRange> ScanComparison(Scanner& in);
 Circle ScanCircle(Scanner& in);
 
-// Reads the parameter that holds the vector.
-VectorQuery ScanVector(Scanner& in, const Definition& definition, FieldId field);
+// The result has the field's defaults.
+VectorQuery VectorQueryOf(std::string_view blob, const Definition& definition, FieldId field,
+                          FirstError& error);
 // Returns false if vector queries have no such attribute.
 bool SetVectorAttribute(std::string_view name, std::string_view value, VectorQuery& query,
                         FirstError& error);

@@ -35,12 +35,16 @@ inline constexpr size_t kExpressionTermsMax = 512;
 inline constexpr size_t kColumnsMax = 512;
 inline constexpr size_t kSortKeysMax = 8;
 inline constexpr size_t kSampleSizeMax = 1000;
+// The rows that FT.HYBRID takes from each of its two queries.
+inline constexpr size_t kFusionWindowMax = 100'000;
+// The open cursors of one index on one node.
+inline constexpr size_t kCursorsOfIndexMax = 1024;
 
 // The rows that one step keeps, including those before its offset. Groups are rows.
 inline constexpr size_t kRowsMax = 1'000'000;
 // Applies separately to the kept rows, a shard's result, and the reply.
 inline constexpr size_t kResultBytesMax = 256 << 20;
-// The texts that expressions read for one row. A slice cannot end within a row.
+// The texts that expressions or highlighting read for one row. A slice cannot end within a row.
 inline constexpr size_t kComputedBytesMax = 4 << 20;
 inline constexpr size_t kListElementsMax = 100'000;
 // A row with lists joins a group for each combination of their elements.

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "node/search/parser/definition.h"
@@ -79,13 +80,20 @@ struct Clause {
   NumberRange numbers;
   Circle circle;
   size_t vector_query = 0;  // An index of Query::vectors.
+  size_t height = 0;        // The levels of clauses below this one, which the parser limits.
 };
 
-enum class Scorer : uint8_t { kBm25Std, kTfIdf, kDocScore };
+enum class Scorer : uint8_t { kBm25Std, kBm25, kTfIdf, kTfIdfDocNorm, kDisMax, kDocScore };
+inline constexpr std::string_view kScorerNames[] = {"BM25STD",       "BM25",   "TFIDF",
+                                                    "TFIDF.DOCNORM", "DISMAX", "DOCSCORE"};
 
 struct Query {
   bool has_knn() const { return !vectors.empty() && vectors.back().count.has_value(); }
   size_t range_count() const { return vectors.size() - (has_knn() ? 1 : 0); }
+  // The order of documents with equal scores or distances.
+  bool KeyPrecedes(std::string_view a, std::string_view b) const {
+    return shorter_keys_first && a.size() != b.size() ? a.size() < b.size() : a < b;
+  }
 
   Clause filter;
   std::vector<VectorQuery> vectors;  // The ranges, and then at most one KNN.
@@ -93,6 +101,9 @@ struct Query {
   std::string language;  // Empty: that of the index.
   bool keeps_stop_words = false;
   std::optional<std::vector<std::string>> only_keys;  // INKEYS.
+  // For FT.HYBRID, where the order of ties changes the scores. Numbered keys then rank as in
+  // RediSearch, which takes the document that was written first.
+  bool shorter_keys_first = false;
 };
 
 }  // namespace slotmesh::node::search

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "node/resp/numbers.h"
 #include "node/search/parser/field_syntax.h"
 #include "node/search/parser/limits.h"
@@ -20,11 +21,27 @@ constexpr uint32_t kAnySlop = INT32_MAX;
 // A union without children matches nothing.
 Clause NoDocuments() { return {.type = Clause::Type::kOr}; }
 
+// A level of parentheses can hold a union of intersections, which makes two levels of clauses.
+constexpr size_t kClauseHeightMax = 2 * (kNestingMax + 1);
+
+void AddChild(Clause& parent, Clause child) {
+  parent.height = std::max(parent.height, child.height + 1);
+  parent.children.push_back(std::move(child));
+}
+
 Clause Wrapped(Clause::Type type, Clause child) {
   Clause parent = {.type = type};
   parent.children.reserve(2);
-  parent.children.push_back(std::move(child));
+  AddChild(parent, std::move(child));
   return parent;
+}
+
+// Begins a union or an intersection. A first operand of the same type is continued instead, so
+// that ((a | b) | c) is as flat as a | b | c.
+Clause Flattened(Clause::Type type, Clause first) {
+  if (first.type == type && !first.children.empty() && first.weight == 1 && !first.slop)
+    return first;
+  return Wrapped(type, std::move(first));
 }
 
 // The fields that "@a|b:" names for the clauses behind it.
@@ -95,16 +112,16 @@ class QueryParser {
   Clause Union(Rule operand) {
     Clause first = (this->*operand)();
     if (Next() != '|') return first;
-    Clause any = Wrapped(Clause::Type::kOr, std::move(first));
-    while (Next() == '|' && in_.Take("|")) any.children.push_back((this->*operand)());
+    Clause any = Flattened(Clause::Type::kOr, std::move(first));
+    while (Next() == '|' && in_.Take("|")) AddChild(any, (this->*operand)());
     return any;
   }
 
   Clause Intersection(Rule operand, bool (QueryParser::*continues)() = &QueryParser::SeesClause) {
     Clause first = (this->*operand)();
     if (!(this->*continues)()) return first;
-    Clause all = Wrapped(Clause::Type::kAnd, std::move(first));
-    while ((this->*continues)()) all.children.push_back((this->*operand)());
+    Clause all = Flattened(Clause::Type::kAnd, std::move(first));
+    while ((this->*continues)()) AddChild(all, (this->*operand)());
     // Only an intersection with a slop checks positions, so INORDER alone gets an unlimited one.
     all.in_order = options_.in_order;
     all.slop = all.in_order ? options_.slop.value_or(kAnySlop) : options_.slop;
@@ -115,7 +132,7 @@ class QueryParser {
     const Scanner::Level level(in_);
     const char c = Next();
     // A minus before digits is the sign of a number, and negates nothing.
-    if ((c == '-' && in_.NumberSize() == 0) || c == '~') {
+    if (!closed_ && ((c == '-' && in_.NumberSize() == 0) || c == '~')) {
       in_.Seek(in_.offset() + 1);
       CountClause();
       // In dialect 1, the operator applies to all that follows it.
@@ -129,13 +146,25 @@ class QueryParser {
     return clause;
   }
 
-  Clause Primary() {
-    if (in_.Take("(")) {
-      Clause inner = LowestPrecedence();
+  // Libraries join long lists pairwise, as in (((a | b) | c) | d). A run of opening parentheses is
+  // therefore read by a loop: each closed group becomes the first operand of the group around it.
+  Clause Parenthesized() {
+    size_t open = 0;
+    while (in_.Take("(") && error_.CheckLimit(++open, kClausesMax, "levels of nesting")) continue;
+    while (true) {
+      Clause group = LowestPrecedence();
       Next();
       in_.Expect(")");
-      return inner;
+      if (group.height > kClauseHeightMax)
+        error_.Fail("Too many levels of nesting: the limit is ", kNestingMax);
+      if (--open == 0 || !error_.ok()) return group;
+      closed_ = std::move(group);
     }
+  }
+
+  Clause Primary() {
+    if (closed_) return *std::exchange(closed_, std::nullopt);
+    if (in_.Sees("(")) return Parenthesized();
     if (in_.Sees("@")) return WithinFields();
     if (named_ != nullptr && in_.Take("{")) return Tags();
     if (named_ != nullptr && in_.Take("[")) return Bracket();
@@ -357,12 +386,39 @@ class QueryParser {
     return clause;
   }
 
-  Clause Word() { return WordOf(ScanWordPattern(in_, options_.dialect), options_.verbatim); }
+  Clause Word() {
+    Pattern pattern = ScanWordPattern(in_, options_.dialect);
+    const bool is_ascii = std::ranges::all_of(pattern.text, absl::ascii_isascii);
+    if (is_ascii || pattern.form == Pattern::Form::kWildcard ||
+        pattern.form == Pattern::Form::kFuzzy)
+      return WordOf(std::move(pattern), options_.verbatim);
+    return WordsOf(pattern);
+  }
+
+  // The scanner knows only the separators of ASCII. The others divide a pattern here, as they
+  // divide the indexed texts. A star stays with the piece at its end.
+  Clause WordsOf(const Pattern& pattern) {
+    using Form = Pattern::Form;
+    const std::vector<std::string_view> pieces = SplitAtUnicodeSeparators(pattern.text);
+    if (pieces.size() == 1)
+      return WordOf({std::string(pieces[0]), pattern.form}, options_.verbatim);
+    const bool is_infix = pattern.form == Form::kInfix;
+    Clause all = {.type = Clause::Type::kAnd};
+    for (size_t i = 0; i < pieces.size() && error_.ok(); ++i) {
+      Form form = Form::kExact;
+      if (i == 0 && (is_infix || pattern.form == Form::kSuffix)) form = Form::kSuffix;
+      if (i + 1 == pieces.size() && (is_infix || pattern.form == Form::kPrefix))
+        form = Form::kPrefix;
+      AddChild(all, WordOf({std::string(pieces[i]), form}, options_.verbatim));
+    }
+    if (pieces.empty()) CountClause();
+    return all;
+  }
 
   Clause Phrase(std::string_view text) {
     Clause phrase = {.type = Clause::Type::kAnd, .slop = 0, .in_order = true};
-    ForEachWord(text, [&](std::string_view word) {
-      if (error_.ok()) phrase.children.push_back(WordOf({std::string(word)}, /*verbatim=*/true));
+    ForEachWord(text, CasingOf(definition_.language), [&](std::string_view word, std::string_view) {
+      if (error_.ok()) AddChild(phrase, WordOf({std::string(word)}, /*verbatim=*/true));
     });
     if (phrase.children.size() > 1) return phrase;
     if (phrase.children.size() == 1) return std::move(phrase.children[0]);
@@ -376,8 +432,10 @@ class QueryParser {
   VectorQuery& AddVectorQuery(const NamedFields& named) {
     OfOneField(named, FieldType::kVector, {});  // Only its checks of the field matter.
     error_.CheckLimit(query_.vectors.size() + 1, kVectorQueriesMax, "vector queries");
-    return query_.vectors.emplace_back(error_.ok() ? ScanVector(in_, definition_, named.ids[0])
-                                                   : VectorQuery());
+    in_.Expect("$");
+    const std::string_view blob = in_.Parameter();
+    return query_.vectors.emplace_back(
+        error_.ok() ? VectorQueryOf(blob, definition_, named.ids[0], error_) : VectorQuery());
   }
 
   Clause VectorRange() {
@@ -415,6 +473,7 @@ class QueryParser {
   Query& query_;
   FirstError& error_;
   const NamedFields* named_ = nullptr;
+  std::optional<Clause> closed_;  // The next operand, if Parenthesized() has read it already.
   std::optional<std::vector<FieldId>> searched_;
   size_t clauses_ = 0;
   size_t field_names_ = 0;

@@ -89,7 +89,23 @@ TEST(QueryParser, ReadsEachKindOfClause) {
   for (const auto& [query, outline] : cases) EXPECT_EQ(Outline(query), outline);
 }
 
+TEST(QueryParser, AListThatIsJoinedPairwiseIsFlat) {
+  for (const int dialect : {1, 2}) {
+    EXPECT_EQ(Outline(Times(2000, "(") + "@g:{a}" + Times(2000, " | @g:{a})"), dialect),
+              "or(g<a>" + Times(2000, " g<a>") + ")");
+    EXPECT_EQ(Outline(Times(2000, "(") + "@g:{a}" + Times(2000, " @g:{a})"), dialect),
+              "and(g<a>" + Times(2000, " g<a>") + ")");
+  }
+  EXPECT_EQ(Outline("(((a|b)=>{$weight:2}|c) -d)"), "and(or(or(<a> <b>)^2 <c>) not(<d>))");
+  EXPECT_EQ(Outline("(('a b') c)"), "and(and ordered 0(<a> <b>) <c>)");
+}
+
+TEST(QueryParser, PunctuationOutsideAsciiSeparatesWordsButNotTags) {
+  EXPECT_EQ(Outline("“x” 你好，世* @g:{a，b}"), "and(<x> and(<你好> <prefix 世>) g<a，b>)");
+}
+
 TEST(QueryParser, AParameterStaysOneValue) {
+  EXPECT_EQ(Outline("@g:{$four $four x}"), "g<4 4 x>");
   EXPECT_EQ(Outline("@g:{$syntax} $syntax"), "and(g<a*} | @g:{b> <a*} | @g:{b>)");
 }
 
@@ -107,6 +123,8 @@ TEST(QueryParser, AnErrorNamesItsCause) {
       {StrCat("*=>[KNN ", kRowsMax + 1, " @v $four]"), "Too many neighbours"},
       {"$large $large", "bytes in the query"},
       {Times(100'000, "(-"), "nesting"},
+      {Times(100'000, "("), "nesting"},
+      {Times(2000, "(") + "x" + Times(1000, "|x) x)"), "nesting"},
       {Times(kClausesMax + 1, "x "), "Too many clauses"},
       {"@g:{" + Times(kQueryTagsMax, "x|") + "x}", "Too many tags"},
       {Times(kVectorQueriesMax + 1, "@v:[VECTOR_RANGE 1 $four]"), "Too many vector queries"},

@@ -3,10 +3,12 @@
 #define SLOTMESH_NODE_SEARCH_PARSER_SCHEMA_H_
 
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "node/search/parser/definition.h"
+#include "node/search/text/words.h"
 
 namespace slotmesh::node::search {
 
@@ -42,6 +44,24 @@ inline std::vector<std::string_view> FlagsOf(const Field& field) {
   if (field.index_empty) flags.emplace_back("INDEXEMPTY");
   if (field.index_missing) flags.emplace_back("INDEXMISSING");
   return flags;
+}
+
+// The index's options that have no value, in the order of FT.INFO.
+inline std::vector<std::string_view> FlagsOf(const Definition& definition) {
+  std::vector<std::string_view> flags;
+  if (definition.no_frequencies) flags.emplace_back("NOFREQS");
+  if (definition.no_fields) flags.emplace_back("NOFIELDS");
+  if (definition.no_offsets) flags.emplace_back("NOOFFSETS");
+  if (definition.no_highlights) flags.emplace_back("NOHL");
+  return flags;
+}
+
+// The JSONPath that an identifier stands for. RediSearch reads `$name` as `$.name`, although the
+// JSON commands take it for a member with a dollar sign.
+inline std::string PathOf(std::string identifier) {
+  if (identifier.size() > 1 && identifier[0] == '$' && !SeparatesWords(identifier[1]))
+    identifier.insert(1, ".");
+  return identifier;
 }
 
 inline std::optional<FieldId> FindField(const Definition& definition, std::string_view name) {

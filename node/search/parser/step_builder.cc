@@ -38,16 +38,21 @@ ColumnId StepBuilder::AddStored(std::string_view name, Column::Source source) {
   if (!error_.CheckLimit(name.size(), kNameBytesMax, "bytes in a name")) return kKeyColumn;
   const std::optional<FieldId> id = FindField(definition_, name);
   if (!id && name == "__key") return AddColumn({Column::Source::kKey});
+  if (!id && name == "__score" && fused_score_) return *fused_score_;
   return AddColumn({.source = source,
                     .identifier = id ? definition_.fields[*id].identifier : std::string(name)});
 }
 
 ColumnId StepBuilder::AddValue(std::string_view name) {
   const std::optional<FieldId> id = FindField(definition_, name);
-  if (!id || definition_.fields[*id].type != FieldType::kNumeric)
-    return AddStored(name, Column::Source::kValue);
+  if (!id || definition_.fields[*id].type != FieldType::kNumeric) return AddStoredValue(name);
   // The index has the number, so the document need not be loaded.
   return AddColumn({Column::Source::kIndexedNumber, *id});
+}
+
+ColumnId StepBuilder::AddLoaded(std::string_view name) {
+  // In JSON, a NUMERIC field may hold an array, of which the index gives only the first number.
+  return definition_.on_json ? AddStoredValue(name) : AddValue(name);
 }
 
 ColumnId StepBuilder::AddSortable(std::string_view name) {
@@ -88,9 +93,24 @@ ColumnId StepBuilder::Resolve(std::string_view name) {
   if (const std::optional<ColumnId> column = FindShown(name)) return *column;
   if (grouped_) error_.Fail("Property `", name, "` not loaded nor in pipeline");
   // After LOAD *, a name means the document's own value, and need not be in the schema.
-  const ColumnId column = request_.all_fields ? AddValue(name) : AddSortable(name);
+  // The rows of FT.HYBRID have a key and a score without any LOAD.
+  const bool is_loaded =
+      request_.all_fields || (fused_score_ && (name == "__key" || name == "__score"));
+  const ColumnId column = is_loaded ? AddValue(name) : AddSortable(name);
   Show(name, column);
   return column;
+}
+
+FuseStep& StepBuilder::Fuse(uint64_t window) {
+  FuseStep step = {.score = AddColumn(), .key_size = AddColumn()};
+  const SortKey text_score = {AddColumn({Column::Source::kScore}), /*descending=*/true};
+  const SortKey distance = {AddColumn({Column::Source::kDistance})};
+  step.text_order = {.keys = {text_score, {step.key_size}}, .end = window};
+  step.vector_order = {.keys = {distance, {step.key_size}}, .end = window};
+  fused_score_ = step.score;
+  order_ = {{step.score, /*descending=*/true}, {step.key_size}};
+  AddStep(std::move(step));
+  return std::get<FuseStep>(request_.steps.back());
 }
 
 void StepBuilder::Apply(Expression expression, std::string_view name) {
@@ -143,7 +163,7 @@ void StepBuilder::Finish() {
   if (request_.query.has_knn()) FuseSortWithKnn();
   // The shards run the steps up to the first one that needs the rows of all shards.
   const auto needs_all_rows = [](const Step& step) {
-    return std::holds_alternative<SortStep>(step) || std::holds_alternative<GroupStep>(step);
+    return !std::holds_alternative<ApplyStep>(step) && !std::holds_alternative<FilterStep>(step);
   };
   request_.merge_step = std::ranges::find_if(steps, needs_all_rows) - steps.begin();
   // Without such a step, a sort by key gives an order that does not depend on the shards.
@@ -190,6 +210,7 @@ void StepBuilder::MarkEarly(const Step& step) {
   if (const auto* apply = std::get_if<ApplyStep>(&step)) return MarkEarly(apply->expression);
   if (const auto* filter = std::get_if<FilterStep>(&step)) return MarkEarly(filter->condition);
   if (const auto* sort = std::get_if<SortStep>(&step)) return MarkEarly(sort->keys);
+  if (std::holds_alternative<FuseStep>(step)) return;  // It reads only numbers of the index.
   const auto& group = std::get<GroupStep>(step);
   for (const ColumnId input : group.inputs) request_.columns[input].early = true;
   for (const Reducer& reducer : group.reducers) {

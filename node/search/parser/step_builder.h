@@ -23,8 +23,12 @@ class StepBuilder {
   ColumnId AddColumn(Column column = {});
   // The stored text of a field of the schema, a hash's field or a JSONPath.
   ColumnId AddText(std::string_view name) { return AddStored(name, Column::Source::kText); }
-  // Like AddText(), but a NUMERIC field or a JSON number gives a number.
+  // Like AddText(), but a JSON number gives a number.
+  ColumnId AddStoredValue(std::string_view name) { return AddStored(name, Column::Source::kValue); }
+  // Like AddStoredValue(), but a NUMERIC field gives its first number.
   ColumnId AddValue(std::string_view name);
+  // The value that LOAD gives.
+  ColumnId AddLoaded(std::string_view name);
   // The value that a field of the schema sorts by. SORTABLE without UNF folds its case.
   ColumnId AddSortable(std::string_view name);
 
@@ -37,6 +41,8 @@ class StepBuilder {
   bool grouped() const { return grouped_; }
   const std::vector<SortKey>& order() const { return order_; }
 
+  // Begins FT.HYBRID, and fills in the step's columns. `__score` then names the fused score.
+  FuseStep& Fuse(uint64_t window);
   void Apply(Expression expression, std::string_view name);
   void Filter(Expression condition);
   // Hides all properties.
@@ -60,6 +66,7 @@ class StepBuilder {
   Request& request_;
   const Definition& definition_;
   FirstError& error_;
+  std::optional<ColumnId> fused_score_;
   bool grouped_ = false;
   std::vector<SortKey> order_;  // The order of the rows so far.
   // The position of the SortStep that a further SORTBY or LIMIT may still join.

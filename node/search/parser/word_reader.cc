@@ -59,7 +59,7 @@ Args WordReader::Words(size_t count) {
 }
 
 std::string WordReader::Language() {
-  std::string language = FoldCase(Word());
+  std::string language = ToLowerCase(Word());
   if (!IsLanguage(language)) error_.Refuse("LANGUAGE ", language);
   return language;
 }

@@ -15,9 +15,9 @@ namespace slotmesh::node::search {
 class StopWords {
  public:
   // Without a list, it has the default ones.
-  explicit StopWords(std::optional<std::vector<std::string>> words) : own_(std::move(words)) {
+  StopWords(std::optional<std::vector<std::string>> words, Casing casing) : own_(std::move(words)) {
     if (!own_.has_value()) return;
-    for (std::string& word : *own_) word = FoldCase(word);
+    for (std::string& word : *own_) word = FoldCase(word, casing);
     std::ranges::sort(*own_);
   }
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 
-#include "absl/strings/ascii.h"
 #include "node/search/text/code_points.h"
 
 namespace slotmesh::node::search {
@@ -26,44 +25,118 @@ constexpr auto kByteClasses = [] {
 
 ByteClass ClassOf(char c) { return kByteClasses[static_cast<uint8_t>(c)]; }
 
-void FoldNext(std::string_view* text, std::string* folded) {
-  const int32_t code_point = TakeCodePoint(text);
-  // A byte that is not UTF-8 arrives negated, and std::abs restores it.
-  if (code_point < 0x80) return folded->push_back(absl::ascii_tolower(std::abs(code_point)));
+bool IsUnicodeSeparator(int32_t code_point) {
+  constexpr int32_t kZeroWidthSpace = 0x200b;  // Thai and Khmer texts put it between words.
+  if (code_point < 0x80) return false;
+  switch (utf8proc_category(code_point)) {
+    case UTF8PROC_CATEGORY_CC:
+    case UTF8PROC_CATEGORY_PD:
+    case UTF8PROC_CATEGORY_PE:
+    case UTF8PROC_CATEGORY_PF:
+    case UTF8PROC_CATEGORY_PI:
+    case UTF8PROC_CATEGORY_PO:
+    case UTF8PROC_CATEGORY_PS:
+    case UTF8PROC_CATEGORY_ZL:
+    case UTF8PROC_CATEGORY_ZP:
+    case UTF8PROC_CATEGORY_ZS:
+      return true;
+    default:
+      return code_point == kZeroWidthSpace;
+  }
+}
+
+// A byte that is not UTF-8 arrives negated, and std::abs restores it.
+void AppendCodePoint(int32_t code_point, std::string* text) {
+  if (code_point < 0x80) return text->push_back(static_cast<char>(std::abs(code_point)));
   uint8_t bytes[4];
-  folded->append(bytes, bytes + utf8proc_encode_char(utf8proc_tolower(code_point), bytes));
+  text->append(bytes, bytes + utf8proc_encode_char(code_point, bytes));
+}
+
+int32_t LowerCaseOf(int32_t code_point) {
+  if (code_point >= 0x80) return utf8proc_tolower(code_point);
+  return code_point >= 'A' && code_point <= 'Z' ? code_point - 'A' + 'a' : code_point;
+}
+
+void AppendFolded(int32_t code_point, Casing casing, std::string* folded) {
+  constexpr int32_t kDottedCapitalI = 0x130;
+  constexpr int32_t kDotlessI = 0x131;
+  if (code_point == 'I' && casing == Casing::kTurkish) return AppendCodePoint(kDotlessI, folded);
+  // Unicode folds İ to an i and a combining dot, which nobody types.
+  if (code_point < 0x80 || code_point == kDottedCapitalI)
+    return AppendCodePoint(LowerCaseOf(code_point), folded);
+  int32_t parts[3];  // The longest folding.
+  const auto count = utf8proc_decompose_char(code_point, parts, std::size(parts), UTF8PROC_CASEFOLD,
+                                             /*last_boundclass=*/nullptr);
+  if (count < 1 || count > std::ssize(parts)) return AppendCodePoint(code_point, folded);
+  for (int i = 0; i < count; ++i) AppendCodePoint(parts[i], folded);
+}
+
+// Folds up to the end of the word, and removes that part from the text. Returns the size of the
+// separator that follows it.
+size_t FoldRestOfWord(std::string_view* text, Casing casing, std::string* folded) {
+  while (!text->empty() && !SeparatesWords(text->front())) {
+    std::string_view rest = *text;
+    if (rest.front() == '\\') rest.remove_prefix(1);
+    if (!rest.empty()) {
+      const int32_t code_point = TakeCodePoint(&rest);
+      if (IsUnicodeSeparator(code_point)) return text->size() - rest.size();
+      AppendFolded(code_point, casing, folded);
+    }
+    *text = rest;
+  }
+  return 1;
 }
 
 }  // namespace
 
 bool SeparatesWords(char c) { return ClassOf(c) == ByteClass::kSeparator; }
 
-void ForEachWord(std::string_view text, absl::FunctionRef<void(std::string_view)> visit) {
-  std::string folded;
+std::vector<std::string_view> SplitAtUnicodeSeparators(std::string_view text) {
+  std::vector<std::string_view> pieces;
+  for (std::string_view rest = text; !rest.empty();) {
+    const size_t size = text.size() - rest.size();
+    if (!IsUnicodeSeparator(TakeCodePoint(&rest))) continue;
+    // Clients escape what they take for punctuation, but no backslash keeps it in a word.
+    const size_t end = size > 0 && text[size - 1] == '\\' ? size - 1 : size;
+    if (end > 0) pieces.push_back(text.substr(0, end));
+    text = rest;
+  }
+  if (!text.empty()) pieces.push_back(text);
+  return pieces;
+}
+
+void ForEachWord(std::string_view text, Casing casing,
+                 absl::FunctionRef<void(std::string_view folded, std::string_view word)> visit) {
+  std::string buffer;
   while (!text.empty()) {
     // Most words are folded already, and are visited in place without a copy.
     size_t size = 0;
     while (size < text.size() && ClassOf(text[size]) == ByteClass::kFolded) ++size;
-    std::string_view word = text.substr(0, size);
-    text.remove_prefix(size);
-    if (!text.empty() && !SeparatesWords(text[0])) {
-      folded = word;
-      while (!text.empty() && !SeparatesWords(text[0])) {
-        if (text[0] == '\\') text.remove_prefix(1);
-        if (!text.empty()) FoldNext(&text, &folded);
-      }
-      word = folded;
+    std::string_view folded = text.substr(0, size);
+    std::string_view rest = text.substr(size);
+    size_t separator_size = 1;
+    if (!rest.empty() && !SeparatesWords(rest.front())) {
+      buffer = folded;
+      separator_size = FoldRestOfWord(&rest, casing, &buffer);
+      folded = buffer;
     }
-    if (!word.empty()) visit(word);
-    if (!text.empty()) text.remove_prefix(1);
+    if (!folded.empty()) visit(folded, text.substr(0, text.size() - rest.size()));
+    text = rest.substr(std::min(rest.size(), separator_size));
   }
 }
 
-std::string FoldCase(std::string_view text) {
+std::string FoldCase(std::string_view text, Casing casing) {
   std::string folded;
   folded.reserve(text.size());
-  while (!text.empty()) FoldNext(&text, &folded);
+  while (!text.empty()) AppendFolded(TakeCodePoint(&text), casing, &folded);
   return folded;
+}
+
+std::string ToLowerCase(std::string_view text) {
+  std::string lower;
+  lower.reserve(text.size());
+  while (!text.empty()) AppendCodePoint(LowerCaseOf(TakeCodePoint(&text)), &lower);
+  return lower;
 }
 
 bool IsDefaultStopWord(std::string_view folded) {

@@ -12,15 +12,25 @@
 namespace slotmesh::node::search {
 namespace {
 
-std::vector<std::string> WordsOf(std::string_view text) {
+std::vector<std::string> WordsOf(std::string_view text, Casing casing = Casing::kDefault) {
   std::vector<std::string> words;
-  ForEachWord(text, [&](std::string_view word) { words.emplace_back(word); });
+  ForEachWord(text, casing,
+              [&](std::string_view word, std::string_view) { words.emplace_back(word); });
   return words;
 }
 
 TEST(Words, EndAtPunctuationUnlessItIsEscaped) {
   EXPECT_THAT(WordsOf("  Foo-bar,a_1\nx\\-Y ÄΩ b\xff! z\\"),
               testing::ElementsAre("foo", "bar", "a_1", "x-y", "äω", "b\xff", "z"));
+}
+
+TEST(Words, AreFoldedFullyAndEndAtUnicodeSeparators) {
+  EXPECT_EQ(WordsOf("ΚΌΣΜΟΣ STRASSE ﬁn İz"), WordsOf("κόσμος Straße FIN iz"));
+  EXPECT_THAT(WordsOf("“word” 你好，世界\u00a0a\\—b 5€"),
+              testing::ElementsAre("word", "你好", "世界", "a", "b", "5€"));
+  EXPECT_THAT(WordsOf("ILIK İZ", Casing::kTurkish), testing::ElementsAre("ılık", "iz"));
+  EXPECT_THAT(SplitAtUnicodeSeparators("“a-b\\”，c"), testing::ElementsAre("a-b", "c"));
+  EXPECT_EQ(ToLowerCase("Straße"), "straße");
 }
 
 TEST(Words, HaveStemsInTheirLanguage) {
@@ -31,8 +41,8 @@ TEST(Words, HaveStemsInTheirLanguage) {
 }
 
 TEST(Words, OwnStopWordsReplaceTheDefaultOnes) {
-  EXPECT_TRUE(StopWords(std::nullopt).Contains("the"));
-  const StopWords own(std::vector<std::string>{"Und", "der"});
+  EXPECT_TRUE(StopWords(std::nullopt, Casing::kDefault).Contains("the"));
+  const StopWords own(std::vector<std::string>{"Und", "der"}, Casing::kDefault);
   EXPECT_TRUE(own.Contains("und"));
   EXPECT_FALSE(own.Contains("the"));
 }

@@ -70,7 +70,8 @@ void TestShards::PutRandom(uint64_t seed, size_t count) {
 absl::StatusOr<Request> TestShards::Parse(std::string_view line) const {
   const std::optional<std::vector<std::string>> words = SplitArgs(line);
   if (!words || words->empty()) return absl::InvalidArgumentError("no request");
-  const size_t kind = FindKeyword(words->front(), {"SEARCH", "AGGREGATE", "INFO"}).value_or(0);
+  const size_t kind =
+      FindKeyword(words->front(), {"SEARCH", "AGGREGATE", "INFO", "HYBRID", "TAGVALS"}).value_or(0);
   return ParseRequest(static_cast<RequestKind>(kind),
                       std::vector<std::string_view>(words->begin(), words->end()), definition_,
                       &FindFunction, {.default_dialect = 2});
@@ -81,19 +82,21 @@ absl::StatusOr<std::vector<ShardResult>> TestShards::RunShards(const Request& re
   if (indexes_.size() > 1 && NeedsStatistics(request)) {
     summed.emplace();
     for (const Index& index : indexes_) {
-      ShardJob job(request, index, {});
+      const Snapshot snapshot(index, SnapshotNeeds(request, {}));
+      ShardJob job(request, snapshot, {});
       RunInSlices([&](Budget& budget) { return job.CollectStatistics(budget); });
       CHECK(AddStatistics(EncodeStatistics(job.statistics()), &*summed));
     }
   }
-  const auto find = [&](std::string_view key) -> const Entry* {
+  const auto find = [&](std::string_view key, const Query&) -> const Entry* {
     ++loads_;
     const auto found = entries_.find(std::string(key));
     return found == entries_.end() ? nullptr : found->second.get();
   };
   std::vector<ShardResult> results;
   for (const Index& index : indexes_) {
-    ShardJob job(request, index, {}, summed);
+    const Snapshot snapshot(index, SnapshotNeeds(request, {}));
+    ShardJob job(request, snapshot, {}, summed);
     if (indexes_.size() == 1) job.AssumeOnlyShard();
     RunInSlices([&](Budget& budget) { return job.Run(find, 0, budget); });
     for (const std::string& key : job.vanished_keys()) vanished_keys_.push_back(key);
@@ -106,7 +109,7 @@ std::string TestShards::Merge(const Request& request, std::vector<ShardResult> r
   OutputBuffer buffer;
   Reply reply(&buffer);
   Merger merger(request, std::move(results));
-  RunInSlices([&](Budget& budget) { return merger.Run(reply, budget); });
+  RunInSlices([&](Budget& budget) { return merger.Run(reply, {}, budget); });
   ReplyReader reader;
   reader.Feed(buffer.ToString() + "+end\r\n");
   const ReplyValue value = reader.Next().value().value();

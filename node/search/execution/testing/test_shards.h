@@ -26,7 +26,7 @@ class TestShards {
   // Deletes the key, but leaves it in the index.
   void Lose(const std::string& key) { entries_.erase(key); }
 
-  // A line is SEARCH, AGGREGATE or INFO, and the words behind the index's name.
+  // A line is a command's name without `FT.`, and the words behind the index's name.
   absl::StatusOr<Request> Parse(std::string_view line) const;
   absl::StatusOr<std::vector<ShardResult>> RunShards(const Request& request);
   // Checks that the merger writes exactly one reply, and returns it as one line without quotes.

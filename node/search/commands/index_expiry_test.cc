@@ -1,0 +1,58 @@
+#include "node/search/commands/index_expiry.h"
+
+#include <string>
+
+#include "gtest/gtest.h"
+#include "node/search/commands/testing/search_node.h"
+
+namespace slotmesh::node::search {
+namespace {
+
+class IndexExpiryTest : public testing::Test {
+ protected:
+  IndexExpiryTest() {
+    node_.Call("HSET d1 n 1");
+    node_.Call("HSET d2 n -1");
+    node_.Call("HSET other n 1");
+    EXPECT_EQ(node_.Call("FT.CREATE i PREFIX 1 d FILTER @n>0 TEMPORARY 10 SCHEMA n NUMERIC"),
+              "+OK");
+  }
+
+  void Pass(int seconds) {
+    for (int i = 0; i < seconds; ++i) {
+      node_.test.AdvanceMillis(1000);
+      node_.Turn();
+      node_.Settle();
+    }
+  }
+  std::string State() { return node_.Call("FT._LIST") + node_.Call("EXISTS d1 d2 other"); }
+
+  SearchNode node_;
+};
+
+TEST_F(IndexExpiryTest, QueriesAndWritesKeepAnIndexButInfoDoesNot) {
+  for (const char* use : {"FT.SEARCH i *", "HSET d1 n 2", "FT.TAGVALS i n", "FT.AGGREGATE i *"}) {
+    Pass(8);
+    node_.Call(use);
+  }
+  Pass(8);
+  node_.Call("FT.INFO i");
+  EXPECT_EQ(State(), "+i:3");
+  Pass(3);
+  EXPECT_EQ(State(), ":2");
+  EXPECT_EQ(node_.Call("EXISTS d1"), ":0");
+}
+
+TEST_F(IndexExpiryTest, APromotedReplicaWaitsAWholePeriod) {
+  node_.engine.replication.is_replica = true;
+  Pass(30);
+  node_.engine.replication.is_replica = false;
+  Pass(8);
+  EXPECT_EQ(State(), "+i:3");
+  Pass(3);
+  EXPECT_EQ(State(), ":2");
+}
+
+}  // namespace
+
+}  // namespace slotmesh::node::search
