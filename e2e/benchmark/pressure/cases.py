@@ -50,8 +50,11 @@ class Case:
 
     @property
     def adds_keys(self) -> bool:
-        """A cache gets new keys and evicts all the time, unless a move frees its memory."""
-        return self.memory == "evicting" and not self.event.endswith("move")
+        """A cache gets new keys and evicts all the time, unless a move frees its memory.
+
+        During a report it gets none, so that each eviction is the report's fault.
+        """
+        return self.memory == "evicting" and not self.event.endswith(("move", "report"))
 
     @property
     def value_bytes(self) -> int:
@@ -70,6 +73,9 @@ _LARGE = (
     # saved only the changed part of a big value, instead of forking.
     Case("hash-whole", "save", "100B", hot="hash", large_keys=1_000_000),
     Case("hash-in-parts", "save", "100B", hot="hashes", large_keys=1_000_000),
+    # Valkey has no search. It shows what the same keys and writes cost without an index.
+    *(Case(f"report-{memory}", "report", "100B", hot="documents", memory=memory,
+           large_keys=1_000_000) for memory in ("evicting", "refusing")),
     # Valkey lacks these types.
     Case("hot-array", "save", "100B", hot="array", large_keys=1_000_000, peer="Redis"),
     Case("hot-vectors", "save", "100B", hot="vectors", large_keys=1_000_000, peer="Redis"),

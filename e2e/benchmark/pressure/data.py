@@ -12,6 +12,8 @@ from harness.snapshots import MOVED_TAG
 
 HOT_KEY = MOVED_TAG + "hot"
 HOT_PARTS = 2000
+INDEX = "documents"
+CREATE_INDEX = ("FT.CREATE", INDEX, "PREFIX", 1, HOT_KEY, "SCHEMA", "user", "TAG", "n", "NUMERIC")
 # Only the plain keys expire, so volatile-lru evicts neither the hot key nor the counter.
 EXPIRY = ("EX", 1_000_000)
 _TAGGED_EVERY = 50
@@ -21,6 +23,7 @@ _ELEMENTS_PER_SCRIPT = 10_000
 _ADD_ELEMENT = {
     "hash": "'HSET', KEYS[1], 'e' .. i, i",
     "hashes": f"'HSET', KEYS[1] .. i % {HOT_PARTS}, 'e' .. i, i",
+    "documents": "'HSET', KEYS[1] .. i, 'user', 'u' .. i % 200000, 'n', i",
     "set": "'SADD', KEYS[1], 'e' .. i",
     "zset": "'ZADD', KEYS[1], i, 'e' .. i",
     "list": "'RPUSH', KEYS[1], 'e' .. i",

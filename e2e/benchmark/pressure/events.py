@@ -6,8 +6,10 @@ A predicate raises if the work has failed. The stack ends what lasts as long as 
 import os
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 
+from benchmark.pressure.data import INDEX
 from benchmark.pressure.shard import Shard
 from harness import snapshots
 from harness.pressure import harm_to, repeating
@@ -92,6 +94,17 @@ def _failover(shard: Shard, _: ExitStack) -> Finished:
     return lambda: shard.primary.info("replication").get("master_link_status") == "up"
 
 
+def _report(shard: Shard, stack: ExitStack) -> Finished:
+    """A long aggregation with many groups. Valkey has nothing to stand in for it."""
+    if not shard.ours:
+        return lambda: True
+    connection = stack.enter_context(shard.primary.connect())
+    reply = stack.enter_context(ThreadPoolExecutor(1)).submit(
+        connection.call, "FT.AGGREGATE", INDEX, "*", "GROUPBY", 1, "@user", "REDUCE", "SUM", 1,
+        "@n", "AS", "sum", "SORTBY", 2, "@sum", "DESC", "MAX", 2, "TIMEOUT", 0)
+    return lambda: reply.done() and bool(reply.result())
+
+
 EVENTS: dict[str, Callable[[Shard, ExitStack], Finished]] = {
     "none": lambda *_: lambda: True,
     "save": lambda shard, _: snapshots.begin_save(shard.primary),
@@ -103,4 +116,5 @@ EVENTS: dict[str, Callable[[Shard, ExitStack], Finished]] = {
     "key-move": _key_move,
     "backup": _backup,
     "failover": _failover,
+    "report": _report,
 }

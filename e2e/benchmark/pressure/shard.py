@@ -10,6 +10,7 @@ from typing import Any
 
 from benchmark.contenders import MeasuredNode
 from benchmark.pressure.cases import Case
+from benchmark.pressure.data import CREATE_INDEX, INDEX
 from benchmark.pressure.generator import COUNTER, COUNTER_START
 from harness.cluster import FORM_SECONDS
 from harness.pressure import lag_bytes
@@ -108,6 +109,9 @@ class Shard:
             self.primary.call("DEBUG", "RELOAD", "NOSAVE", "NOFLUSH")
             os.unlink(dump)
         self.primary.call("SET", COUNTER, COUNTER_START)
+        if self.case.hot == "documents" and self.ours:
+            self.primary.call(*CREATE_INDEX)
+            self.primary.call("FT.SEARCH", INDEX, "*", "TIMEOUT", 0)  # It waits for the build.
         if self.replicated:
             wait_until(begin_full_sync(self.primary, self.replica), FORM_SECONDS, "the first sync")
         if self.case.event == "rewrite":

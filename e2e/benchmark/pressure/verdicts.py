@@ -57,6 +57,8 @@ def judge(case: Case, measure: Measure, ours: float, theirs: float) -> Verdict:
     goal, noise = theirs, 0.0
     if measure is Measure.LOST and case.safety == "synced":
         goal = 0
+    elif measure is Measure.MEMORY and case.hot == "documents":
+        goal = ours  # The peer has no index, so this figure is only shown.
     elif measure is Measure.TAIL and case.fixed_tail_goal:
         goal = _WAIT_GOAL_MS
     elif measure in _WAITS:

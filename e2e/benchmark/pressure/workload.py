@@ -7,7 +7,7 @@ quarter of them goes to further keys.
 import random
 
 from benchmark.pressure.cases import Case
-from benchmark.pressure.data import EXPIRY, HOT_KEY, HOT_PARTS, key_name, values_of
+from benchmark.pressure.data import EXPIRY, HOT_KEY, HOT_PARTS, INDEX, key_name, values_of
 from benchmark.pressure.generator import COUNTER, Flow
 from harness.resp import encode
 
@@ -67,6 +67,10 @@ class Workload:
         if self._case.hot == "hashes":
             each = [[encode(("HINCRBY", f"{HOT_KEY}{i}", f"e{i}", 1))] for i in range(HOT_PARTS)]
             flows[HOT] = Flow(each, _HOT_RATE, _HOT_CLIENTS)
+        elif self._case.hot == "documents":
+            lookup = ("FT.SEARCH", INDEX, "@user:{u1}") if ours else ("HGETALL", f"{HOT_KEY}1")
+            write = ("HINCRBY", f"{HOT_KEY}1", "n", 1)
+            flows[HOT] = Flow([[encode(write), encode(lookup)]], _HOT_RATE, _HOT_CLIENTS)
         elif self._case.hot != "none":
             writes = [*map(encode, _HOT_WRITES[self._case.hot]), wait]
             flows[HOT] = Flow([writes], _HOT_RATE, _HOT_CLIENTS)

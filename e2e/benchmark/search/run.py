@@ -3,10 +3,11 @@
 import argparse
 import re
 
-from benchmark.search import counts, text, vectors, writes
+from benchmark.search import counts, reports, text, vectors, writes
 from harness.settings import Settings
 
-_PARTS = {"text": text.run, "vectors": vectors.run, "counts": counts.run, "writes": writes.run}
+_PARTS = {"text": text.run, "vectors": vectors.run, "counts": counts.run, "writes": writes.run,
+          "reports": reports.run}
 
 
 def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:

@@ -1,4 +1,4 @@
-"""Indexing and querying tags, numbers and text, beside the RediSearch of --redis-module."""
+"""Indexing and querying tags, numbers and text, beside --redis-module or --baseline."""
 
 import argparse
 import contextlib
@@ -7,7 +7,7 @@ import os
 import time
 
 from benchmark.comparison import Comparison
-from benchmark.contenders import OURS, REDIS, contenders, module_options
+from benchmark.contenders import BASELINE, OURS, REDIS, contenders, module_options
 from benchmark.measure import fill, poll_until
 from benchmark.search import probes
 from benchmark.search.corpus import CREATE, INDEX, QUERIES, Corpus, search
@@ -74,11 +74,11 @@ def _waits(node: Node) -> list[str]:
 
 
 def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
-    servers = contenders(settings, with_peers=bool(options.redis_module))
+    servers = contenders(settings, bool(options.redis_module), options.baseline)
     with contextlib.ExitStack() as stack:
         nodes = {name: stack.enter_context(probes.standalone(
                      own, folder, {**module_options(options, name, folder), **probes.PATIENT}))
-                 for name, own in servers.items() if name in (OURS, REDIS)}
+                 for name, own in servers.items() if name in (OURS, REDIS, BASELINE)}
         table = _compare(options, nodes)
         # On the server's core, the probe would wait for the kernel's scheduler.
         os.sched_setaffinity(nodes[OURS].process.pid, {options.server_core})
