@@ -6,6 +6,7 @@ import json
 import os
 import signal
 import subprocess
+import time
 from collections.abc import Iterable
 from typing import Any
 
@@ -13,6 +14,7 @@ from harness import NO_METADATA, ends
 from harness.waits import PATIENCE, NotYet, wait_until
 
 _PR_SET_PDEATHSIG = 1
+_STOP_SECONDS = 2  # A thread that hangs on a disk never stops, and changes nothing either.
 _LIBC = ctypes.CDLL("libc.so.6", use_errno=True)
 
 
@@ -114,7 +116,14 @@ class Process:
         self._child.wait()
 
     def pause(self):
+        """Returns once all threads have stopped, so that the process's files no longer change."""
         self._child.send_signal(signal.SIGSTOP)
+        deadline = time.monotonic() + _STOP_SECONDS
+        # The kernel reports a stop only after the last thread's. WNOWAIT leaves an exit to Popen.
+        events = os.WSTOPPED | os.WEXITED | os.WNOWAIT | os.WNOHANG
+        with contextlib.suppress(ChildProcessError):
+            while not os.waitid(os.P_PID, self._child.pid, events) and time.monotonic() < deadline:
+                time.sleep(0.001)
 
     def resume(self):
         self._child.send_signal(signal.SIGCONT)
