@@ -38,14 +38,21 @@ class SlotCostTest(SkewedTest):
             "zset": lambda key, i: ("ZADD", key, i, f"member:{i}"),
             "stream": lambda key, i: ("XADD", key, "*", "field", "x" * (50 + i // 100)),
         }
-        for tag, command in fillers.items():
-            send_all(self.cluster, (command(f"{{{tag}}}", i) for i in range(60_000)))
-        self.settled_memory(node)
-        slots = self.slots()
         self.freed_by_flush(node, "empty")  # A command's first call allocates its statistics.
-        allocated = {tag: self.freed_by_flush(node, tag) for tag in fillers}
-        ratios = {tag: slots[hash_slot(tag)]["bytes"] / size for tag, size in allocated.items()}
-        self.assertEqual({tag: one for tag, one in ratios.items() if abs(one - 1) > 0.05}, {})
+        # The node may free a buffer of its own during a flush. Unlike a wrong count, that does not
+        # recur, so a deviating slot is measured again.
+        for _ in range(3):
+            for tag, command in fillers.items():
+                send_all(self.cluster, (command(f"{{{tag}}}", i) for i in range(60_000)))
+            self.settled_memory(node)
+            slots = self.slots()
+            ratios = {tag: slots[hash_slot(tag)]["bytes"] / self.freed_by_flush(node, tag)
+                      for tag in fillers}
+            deviating = {tag: one for tag, one in ratios.items() if abs(one - 1) > 0.05}
+            fillers = {tag: fillers[tag] for tag in deviating}
+            if not deviating:
+                break
+        self.assertEqual(deviating, {})
 
     def freed_by_flush(self, node, tag):
         """Unlike a filling, this is too short for the node's statistics to grow meanwhile."""

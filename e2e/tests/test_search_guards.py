@@ -66,7 +66,7 @@ class GuardsTest(SearchTest):
         node = self.start([self.standalone(STEADY)])
         application = self.user(node, "application", "~* +@all -@dangerous")
         self.assert_refused(application, "^NOPERM", "FT.DROP docs", "FT.DROPINDEX docs DD",
-                            "FT.TAGVALS docs tag")
+                            "FT.TAGVALS docs tag", "FT.CREATE brief TEMPORARY 1 SCHEMA tag TAG")
         self.assertEqual(self.count(application), 20)
         self.assertEqual(application.call("FT._LIST"), ["docs"])
         self.assert_refused(self.user(node, "plain", "~* +@all -@admin"), "^NOPERM", "FT._LIST",
@@ -146,6 +146,15 @@ class GuardsTest(SearchTest):
         self.assertEqual(self.count(nodes[0]), 5)
         wait_until(lambda: sum(node.call("DBSIZE") for node in nodes) == 2 * 6, SECONDS,
                    "the replicas have deleted the documents")
+
+    def test_a_pause_does_not_count_as_idle_time(self):
+        node = self.start([self.standalone(STEADY)])
+        with node.connect() as connection:
+            connection.pipeline([("FT.CREATE", "brief", "TEMPORARY", 2, *SCHEMA),
+                                 ("CLIENT", "PAUSE", 3000, "WRITE")])
+            replies = connection.pipeline([("HSET", "doc:new", "n", 1), ("DBSIZE",),
+                                           ("FT.SEARCH", "brief", "*", "LIMIT", 0, 0)])
+        self.assertEqual(replies, [1, 21, [21]])
 
     def test_the_copy_of_a_temporary_index_is_permanent(self):
         source, (target,) = self.standalone(STEADY), self.form(1, options=STEADY)

@@ -58,13 +58,10 @@ Coordinator::Coordinator(const SearchContext& context, CallRouter* router, Sched
       reply_(&output_, options.protocol) {
   // The shards get the index's own name, because an alias may move to another index meanwhile.
   query_call_.words.front() = index_->updater().definition()->name;
-  if (options.kind != RequestKind::kInfo) index_->MarkUsed();
   const bool is_parsed = Parse(words);
   const int64_t requested_ms = request_.timeout_ms.value_or(context.engine.config.search_timeout);
-  int64_t limit_ms = task == nullptr ? kUnslicedMillisMax : kTimeoutMillisMax;
-  // A timeout of 0 asks for the longest time. A deletion always gets that, because it could
-  // otherwise stop with a part of the documents deleted.
-  if (requested_ms > 0 && !options.deletes) limit_ms = std::min(limit_ms, requested_ms);
+  // A timeout of 0 asks for the longest time.
+  const int64_t limit_ms = requested_ms > 0 ? std::min(requested_ms, MillisMax()) : MillisMax();
   deadline_ns_ = begin_ns_ + limit_ms * kNanosPerMilli;
   if (is_parsed) Begin();
 }
@@ -84,7 +81,14 @@ bool Coordinator::Parse(Args words) {
   return status_.ok();
 }
 
+// A deletion gets the longest time once it may delete, because it could otherwise stop with a part
+// of the documents deleted.
+void Coordinator::ExtendDeadlineOfDeletion() {
+  deadline_ns_ = context_.scheduler.now_ns() + MillisMax() * kNanosPerMilli;
+}
+
 void Coordinator::Begin() {
+  if (options_.kind != RequestKind::kInfo) use_.emplace(index_);
   query_call_.purpose = options_.deletes ? Purpose::kDeletion : Purpose::kResults;
   query_call_.digest = index_->digest();
   query_call_.statistics.clear();
@@ -92,6 +96,7 @@ void Coordinator::Begin() {
   const bool has_all_slots =
       router_ == nullptr || context_.servable_slots.For(all_slots_) == all_slots_.slots;
   if (!has_all_slots) return BeginFirstRound();
+  if (options_.deletes) ExtendDeadlineOfDeletion();
   pass_ = std::make_unique<ShardPass>(ShardPass::Input{.engine = context_.engine,
                                                        .servable_slots = context_.servable_slots,
                                                        .index = *index_,
@@ -290,8 +295,7 @@ void Coordinator::EndRound() {
       if (index_->IdleMillis() < options_.idle_ms_min)
         return status_.Update(absl::AbortedError("The index is in use"));
     }
-    // All shards have answered. The deletion itself gets the longest time, as in the constructor.
-    deadline_ns_ = task_->now_ns() + kTimeoutMillisMax * kNanosPerMilli;
+    ExtendDeadlineOfDeletion();  // All shards have answered.
     return BeginRound(Purpose::kDeletion);
   }
   if (query_call_.purpose != Purpose::kStatistics)

@@ -73,6 +73,8 @@ class Coordinator {
   OutputBuffer& output() { return output_; }
 
  private:
+  int64_t MillisMax() const { return task_ == nullptr ? kUnslicedMillisMax : kTimeoutMillisMax; }
+  void ExtendDeadlineOfDeletion();
   // Returns false after an error.
   bool Parse(Args words);
   void Begin();
@@ -100,6 +102,7 @@ class Coordinator {
   const Options options_;
   QueryMemory::Account memory_;
   std::shared_ptr<LiveIndex> index_;
+  std::optional<LiveIndex::Use> use_;
   const Assignment all_slots_;
   QueryCall query_call_;
   const size_t client_words_;

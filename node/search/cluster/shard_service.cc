@@ -75,7 +75,7 @@ class ShardService::Call final : private ScheduledTask {
     const SearchContext& context = service_.context_;
     const QueryCall& query_call = frame_.query_call;
     index_ = context.indexes.Find(static_cast<int>(query_call.database), query_call.words.front());
-    if (index_ != nullptr && query_call.kind != RequestKind::kInfo) index_->MarkUsed();
+    if (index_ != nullptr && query_call.kind != RequestKind::kInfo) use_.emplace(index_);
     if (frame_.assignment.kind == CallKind::kConfirmReplica) {
       return Answer{.served = context.servable_slots.For(frame_.assignment)};
     }
@@ -132,6 +132,7 @@ class ShardService::Call final : private ScheduledTask {
   const int64_t deadline_ns_;
   QueryMemory::Account memory_;
   std::shared_ptr<LiveIndex> index_;
+  std::optional<LiveIndex::Use> use_;
   Request request_;
   std::optional<ShardPass> pass_;
   std::optional<Answer> answer_;

@@ -302,6 +302,10 @@ TEST(SearchSimulation, AnErrorNamesTheNodeThatCannotServe) {
   EXPECT_EQ(world.Await(asked),
             "-Timeout limit was reached: node:0 has not served slot 0, because it lacks the slot "
             "or its lease");
+  const int64_t begin_ns = asked.node.family.scheduler.now_ns();
+  asked.node.Send(*asked.client, "FT.DROPINDEX i DD");
+  EXPECT_TRUE(world.Await(asked).starts_with("-Timeout limit was reached: node:0"));
+  EXPECT_LT(asked.node.family.scheduler.now_ns() - begin_ns, int64_t{31'000'000'000});
   asked.known.peers = {{.node = IdOf(0), .protocol = 6}};
   EXPECT_EQ(asked.node.Call("FT.INFO i"),
             "-ERR The node node:0 runs an older version without search");
@@ -347,8 +351,13 @@ TEST(SearchSimulation, ADeepPageLoadsNoRowBeforeIt) {
 TEST(SearchSimulation, ATemporaryIndexLivesWhileAnyShardUsesIt) {
   SearchWorld world(1);
   const auto pass_second = [&] {
-    for (int n = 0; n < kShards; ++n) world.Primary(n).node.test.AdvanceMillis(1000);
-    for (int step = 0; step < 200; ++step) world.Run();
+    for (int quarter = 0; quarter < 4; ++quarter) {
+      for (int n = 0; n < kShards; ++n) {
+        world.Primary(n).node.test.AdvanceMillis(250);
+        world.Primary(n).node.Turn();
+      }
+      for (int step = 0; step < 50; ++step) world.Run();
+    }
   };
   for (int n = 0; n < kShards; ++n) world.Primary(n).node.Define("TEMPORARY 60 SCHEMA v NUMERIC");
   const Database& keys = world.Primary(1).node.engine.keyspace.database(0);
@@ -357,7 +366,7 @@ TEST(SearchSimulation, ATemporaryIndexLivesWhileAnyShardUsesIt) {
     pass_second();
   }
   EXPECT_EQ(keys.size(), 2 * kKeysOfTag);
-  for (int second = 0; second < 70; ++second) pass_second();
+  for (int second = 0; second < 90; ++second) pass_second();
   EXPECT_EQ(keys.size(), 0);
 }
 

@@ -30,6 +30,7 @@ struct Cursors::Cursor {
   }
 
   const std::shared_ptr<LiveIndex> index;
+  const LiveIndex::Use use{index};
   CursorOptions options;
   Request request;
   FirstError error;  // It stays OK, because this node has written the rows.
@@ -99,7 +100,6 @@ void Cursors::WriteRows(Cursor& cursor, Reply& reply) {
 
 void Cursors::EndRead(const Key& key, Reply& reply) {
   Cursor& cursor = *cursors_.at(key);
-  cursor.index->MarkUsed();
   if (cursor.rows.records_left() == 0) {
     cursors_.erase(key);
     return reply.Integer(0);

@@ -127,10 +127,7 @@ void FtCreate(CommandContext& ctx, Args args) {
   const absl::StatusOr<Definition> definition = ParseDefinition(args.subspan(1));
   if (!definition.ok()) return ctx.reply().Error(definition.status());
   if (!MayEditOrReply(ctx, {}) || !MayUseIndexOrReply(ctx, *definition, AclAccess::kRead)) return;
-  // A temporary index deletes its documents in the end.
-  if (definition->temporary_seconds != 0 &&
-      !MayUseIndexOrReply(ctx, *definition, AclAccess::kWrite))
-    return;
+  if (definition->temporary_seconds != 0 && !MayExpireIndexOrReply(ctx, *definition)) return;
   if (!definition->filter.empty()) {
     const DocumentFilter filter(std::make_shared<Definition>(*definition));
     if (!filter.status().ok()) return ctx.reply().Error(filter.status());

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <string>
+#include <string_view>
 
 #include "node/engine/access_control.h"
 #include "node/json/json_type.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node::search {
 namespace {
@@ -37,7 +39,22 @@ bool MayUseIndexOrReply(CommandContext& ctx, const Definition& definition, AclAc
   Client& client = ctx.client();
   ctx.engine().access.Report(
       &client, {AclDenial::kKey, AclContextOf(ctx.origin()), *prefix + "*", client.user->name()});
-  ctx.reply().Error("NOPERM User does not have the required permissions to query the index");
+  ctx.reply().Error(StrCat("NOPERM User does not have the required permissions to ",
+                           access == AclAccess::kRead ? "query" : "delete the documents of",
+                           " the index"));
+  return false;
+}
+
+bool MayExpireIndexOrReply(CommandContext& ctx, const Definition& definition) {
+  if (!MayUseIndexOrReply(ctx, definition, AclAccess::kWrite)) return false;
+  const std::string_view words[] = {"FT.DROPINDEX", definition.name, "DD"};
+  const Command* const drop = ctx.engine().registry.ResolveOriginal(words);
+  const auto allows = [&](const std::string& prefix) {
+    return AccessControl::AllowsPrefix(ctx.client(), *drop, words, prefix, AclAccess::kWrite);
+  };
+  if (drop != nullptr && std::ranges::all_of(definition.prefixes, allows)) return true;
+  ctx.reply().Error(
+      "NOPERM TEMPORARY deletes documents, so it needs the permission for FT.DROPINDEX");
   return false;
 }
 

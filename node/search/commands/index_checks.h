@@ -14,6 +14,9 @@ bool MayUseIndex(CommandContext& ctx, const Definition& definition, AclAccess ac
 // The same, but a denial is logged and gets its reply.
 bool MayUseIndexOrReply(CommandContext& ctx, const Definition& definition, AclAccess access);
 
+// For TEMPORARY. Replies with an error unless the user may drop the index with its documents.
+bool MayExpireIndexOrReply(CommandContext& ctx, const Definition& definition);
+
 // Replies with an error for an index of JSON, unless this node has the built-in JSON.
 bool CanReadDocumentsOrReply(CommandContext& ctx, const Definition& definition);
 

@@ -40,19 +40,25 @@ void IndexExpiry::Stop() {
 
 void IndexExpiry::Step(Budget& budget) {
   if (stopped_) return;
-  CheckIndexes();
+  if (!deletion_ || now_ns() >= checked_ns_ + kExpiryCheckNanos) CheckIndexes();
   if (deletion_ && deletion_->Run(budget)) {
     EndDeletion();
     Wake();  // Further indexes may be due.
   }
-  if (!context_.indexes.temporary().empty()) WakeAt(now_ns() + kExpiryCheckNanos);
+  if (!context_.indexes.temporary().empty()) WakeAt(checked_ns_ + kExpiryCheckNanos);
 }
 
 void IndexExpiry::CheckIndexes() {
-  if (now_ns() < next_check_ns_) return;
-  next_check_ns_ = now_ns() + kExpiryCheckNanos;
   const Engine& engine = context_.engine;
+  // During a pause, or while a long script delays this check, clients may be waiting to use an
+  // index.
+  const int64_t elapsed_ns = now_ns() - checked_ns_;
+  const int64_t blocked_ns = engine.pause.Holds(Flag::kWrite, engine.now_ms)
+                                 ? elapsed_ns
+                                 : std::max<int64_t>(0, elapsed_ns - kExpiryCheckNanos);
+  checked_ns_ += elapsed_ns;
   for (const std::shared_ptr<LiveIndex>& index : context_.indexes.temporary()) {
+    index->DiscountIdleTime(blocked_ns);
     const slots::SlotSet slots = SlotsOfDatabase(engine.keyspace, index->updater().database());
     // Like keys, an index does not expire in import-mode.
     const bool is_passive =
@@ -74,7 +80,6 @@ void IndexExpiry::EndDeletion() {
   const absl::Status status = deletion_->status();
   const std::shared_ptr<LiveIndex> index = deletion_->index();
   deletion_.reset();
-  next_check_ns_ = 0;
   if (absl::IsAborted(status)) return;  // The index now has the time of its last use elsewhere.
   // Whatever fails from here on is tried again after a further period.
   index->MarkUsed();

@@ -1,6 +1,6 @@
 // Drops each TEMPORARY index that no shard has used for its time, together with its documents.
 //
-// Every node notes the last query or write of its own index (LiveIndex::MarkUsed). The primary of
+// Every node notes the last query or write of its own index (LiveIndex::IdleMillis). The primary of
 // the database's first slot acts once its own time has passed. It runs the deletion of FT.DROPINDEX
 // DD, whose first round also collects the times of all shards. A node that serves no slot cannot
 // see queries, so it counts as in use. A restart, a failover or a move thus only delays the end.
@@ -37,7 +37,7 @@ class IndexExpiry final : private ScheduledTask {
   SharedChanges* const shared_;
   Log& log_;
   std::optional<Coordinator> deletion_;
-  int64_t next_check_ns_ = 0;
+  int64_t checked_ns_ = now_ns();
   bool stopped_ = false;
 };
 

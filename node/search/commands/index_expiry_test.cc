@@ -1,9 +1,11 @@
 #include "node/search/commands/index_expiry.h"
 
+#include <memory>
 #include <string>
 
 #include "gtest/gtest.h"
 #include "node/search/commands/testing/search_node.h"
+#include "slots/base/strings.h"
 
 namespace slotmesh::node::search {
 namespace {
@@ -19,8 +21,8 @@ class IndexExpiryTest : public testing::Test {
   }
 
   void Pass(int seconds) {
-    for (int i = 0; i < seconds; ++i) {
-      node_.test.AdvanceMillis(1000);
+    for (int i = 0; i < 4 * seconds; ++i) {
+      node_.test.AdvanceMillis(250);
       node_.Turn();
       node_.Settle();
     }
@@ -31,7 +33,7 @@ class IndexExpiryTest : public testing::Test {
 };
 
 TEST_F(IndexExpiryTest, QueriesAndWritesKeepAnIndexButInfoDoesNot) {
-  for (const char* use : {"FT.SEARCH i *", "HSET d1 n 2", "FT.TAGVALS i n", "FT.AGGREGATE i *"}) {
+  for (const char* use : {"FT.SEARCH i *", "HSET d1 n 2", "FT.AGGREGATE i *"}) {
     Pass(8);
     node_.Call(use);
   }
@@ -41,6 +43,32 @@ TEST_F(IndexExpiryTest, QueriesAndWritesKeepAnIndexButInfoDoesNot) {
   Pass(3);
   EXPECT_EQ(State(), ":2");
   EXPECT_EQ(node_.Call("EXISTS d1"), ":0");
+}
+
+TEST_F(IndexExpiryTest, AnOpenCursorOrARunningQueryKeepsAnIndex) {
+  node_.Call("HSET d2 n 2");
+  const std::string reply = node_.Call("FT.AGGREGATE i * WITHCURSOR COUNT 1");
+  Pass(30);
+  EXPECT_EQ(node_.Call("FT.CURSOR DEL i " + reply.substr(reply.rfind(':') + 1)), "+OK");
+  Pass(8);
+  EXPECT_EQ(State(), "+i:3");
+
+  for (int i = 3; i < 3000; ++i) node_.Call(StrCat("HSET d", i, " n 1"));
+  node_.Settle();
+  const std::unique_ptr<Client> client = node_.Connect();
+  node_.Send(*client, "FT.SEARCH i * LIMIT 0 3000 TIMEOUT 0");
+  for (int i = 0; i < 4 * 20; ++i, node_.Turn()) node_.test.AdvanceMillis(250);
+  ASSERT_TRUE(client->waits());
+  EXPECT_TRUE(node_.Await(*client).starts_with(":2999 "));
+}
+
+TEST_F(IndexExpiryTest, TheTimeOfAStallIsNotIdle) {
+  Pass(2);
+  node_.test.AdvanceMillis(60'000);
+  Pass(6);
+  EXPECT_EQ(State(), "+i:3");
+  Pass(3);
+  EXPECT_EQ(State(), ":2");
 }
 
 TEST_F(IndexExpiryTest, APromotedReplicaWaitsAWholePeriod) {

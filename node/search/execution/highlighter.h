@@ -30,7 +30,7 @@ class Highlighter {
   void Apply(Row row, Budget& budget);
 
  private:
-  // What the query looks for in one field.
+  // The query's terms for one field.
   struct Terms {
     absl::flat_hash_set<std::string_view> words;
     absl::flat_hash_set<std::string_view> stems;

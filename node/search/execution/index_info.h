@@ -15,9 +15,9 @@
 
 namespace slotmesh::node::search {
 
-// What a node knows about its index beyond the index's contents.
+// The state of a node's index that its contents do not show.
 struct IndexStatus {
-  // Of a build, or of the fields that FT.ALTER has added. No key is pending once that has ended.
+  // The progress of a build, or of a backfill after FT.ALTER. No key is pending once it has ended.
   uint64_t keys = 0;
   uint64_t pending_keys = 0;
   int64_t idle_ms = 0;  // Since the last query or write.

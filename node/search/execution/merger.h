@@ -25,7 +25,7 @@ namespace slotmesh::node::search {
 
 class Merger {
  public:
-  // What some replies show, although no shard knows it.
+  // The coordinator's own figures, which some replies show.
   struct Extras {
     double elapsed_ms = 0;
     CursorCounts cursors = {};

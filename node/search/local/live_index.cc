@@ -104,13 +104,18 @@ void LiveIndex::Leave(IndexReader& reader) {
 }
 
 void LiveIndex::MarkUsed(int64_t ago_ms) {
-  used_ns_ = std::max(used_ns_, engine_.turn_ns - ago_ms * kNanosPerMilli);
+  // The time of the turn would be too early at the end of a long script. Other indexes save the
+  // cost of reading the clock.
+  if (updater_.definition()->temporary_seconds != 0)
+    used_ns_ = std::max(used_ns_, now_ns() - ago_ms * kNanosPerMilli);
 }
 
+void LiveIndex::DiscountIdleTime(int64_t nanos) { used_ns_ = std::min(used_ns_ + nanos, now_ns()); }
+
 int64_t LiveIndex::IdleMillis() const {
-  // A deletion would wait for the build, and then ignore the uses during it.
-  if (updater_.is_scanning() || updater_.is_backfilling()) return 0;
-  return std::max<int64_t>(0, engine_.turn_ns - used_ns_) / kNanosPerMilli;
+  // A deletion would wait for a build, and then ignore the uses during it.
+  if (uses_ > 0 || updater_.is_scanning() || updater_.is_backfilling()) return 0;
+  return (now_ns() - used_ns_) / kNanosPerMilli;
 }
 
 bool LiveIndex::IsMaintenanceOverdue() const {

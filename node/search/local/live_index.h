@@ -16,6 +16,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "node/search/local/index_updater.h"
@@ -45,6 +46,21 @@ class LiveIndex : private ScheduledTask {
   // since the last slice. That slows the writers down, and stops the backlog from growing.
   static constexpr size_t kBacklogKeys = 512;
 
+  // Keeps a TEMPORARY index from expiring while it exists, and counts as a use at its end.
+  class Use {
+   public:
+    explicit Use(std::shared_ptr<LiveIndex> index) : index_(std::move(index)) { ++index_->uses_; }
+    ~Use() {
+      --index_->uses_;
+      index_->MarkUsed();
+    }
+    Use(const Use&) = delete;
+    Use& operator=(const Use&) = delete;
+
+   private:
+    const std::shared_ptr<LiveIndex> index_;
+  };
+
   LiveIndex(const Engine& engine, Scheduler& scheduler, IndexMemory& memory, int database,
             std::shared_ptr<const Definition> definition);
 
@@ -69,6 +85,8 @@ class LiveIndex : private ScheduledTask {
 
   // For TEMPORARY. A write counts as a use by itself.
   void MarkUsed(int64_t ago_ms = 0);
+  // So much of the time since the last use does not count as idle.
+  void DiscountIdleTime(int64_t nanos);
   int64_t IdleMillis() const;
 
   const IndexUpdater& updater() const { return updater_; }
@@ -100,6 +118,7 @@ class LiveIndex : private ScheduledTask {
   bool begins_with_background_work_ = false;
   size_t last_backlog_ = 0;  // After the last slice, or 0 after an admission.
   int64_t used_ns_;
+  size_t uses_ = 0;
   bool dropped_ = false;
 };
 

@@ -4,6 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "node/search/parser/schema.h"
+
 namespace slotmesh::node::search {
 namespace {
 
@@ -11,8 +13,8 @@ namespace {
 bool OnlyAddsFields(const Definition& before, Definition after) {
   if (after.fields.size() <= before.fields.size()) return false;
   while (after.fields.size() > before.fields.size()) {
-    // The new field could change what that name means in the FILTER.
-    if (before.filter.find(after.fields.back().name) != std::string::npos) return false;
+    // As a NUMERIC field, the value compares differently in the FILTER.
+    if (FilterNames(before, after.fields.back().name)) return false;
     after.fields.pop_back();
   }
   return after == before;

@@ -253,7 +253,15 @@ absl::StatusOr<Definition> AlterDefinition(Definition definition, Args words) {
   in.RefuseAny({"SKIPINITIALSCAN"});
   if (!in.Take("SCHEMA")) error.Fail("ALTER must be followed by SCHEMA");
   if (!in.Take("ADD")) error.Fail("Unknown action passed to ALTER SCHEMA");
-  return WithFields(std::move(definition), in);
+  const size_t earlier_fields = definition.fields.size();
+  ASSIGN_OR_RETURN(Definition altered, WithFields(std::move(definition), in));
+  // Other keys would become documents, which DD and TEMPORARY then delete.
+  for (const Field& field : absl::MakeSpan(altered.fields).subspan(earlier_fields)) {
+    if (field.name != field.identifier && FilterNames(altered, field.name))
+      error.Fail("The field `", field.name, "` would change the meaning of the index's FILTER");
+  }
+  RETURN_IF_ERROR(error.status());
+  return altered;
 }
 
 std::vector<std::string> DefinitionWords(const Definition& definition) {

@@ -87,6 +87,9 @@ TEST(DefinitionWords, AlterAddsOnlyFieldsThatTheStoredFormCanHold) {
   };
   EXPECT_TRUE(add("b").value() == *Created("i SCHEMA a TEXT b GEO"));
   EXPECT_FALSE(add("a").ok());
+  const Definition filtered = *Created("i FILTER @xy==1 SCHEMA a TEXT");
+  EXPECT_FALSE(AlterDefinition(filtered, {"i", "SCHEMA", "ADD", "z", "AS", "xy", "TAG"}).ok());
+  EXPECT_TRUE(AlterDefinition(filtered, {"i", "SCHEMA", "ADD", "z", "AS", "x", "TAG"}).ok());
   EXPECT_FALSE(add("as").ok());
   for (const std::string_view name : {"weight", "sortable"}) {
     EXPECT_TRUE(ParseDefinition(ViewsOf(DefinitionWords(add(name).value()))).value() == *add(name));

@@ -64,6 +64,17 @@ inline std::string PathOf(std::string identifier) {
   return identifier;
 }
 
+// True if the index's FILTER has `@name`, even within a quoted text.
+inline bool FilterNames(const Definition& definition, const std::string& name) {
+  const std::string& filter = definition.filter;
+  const std::string wanted = "@" + name;
+  for (size_t at = filter.find(wanted); at != std::string::npos; at = filter.find(wanted, at + 1)) {
+    const size_t end = at + wanted.size();
+    if (end == filter.size() || SeparatesWords(filter[end])) return true;
+  }
+  return false;
+}
+
 inline std::optional<FieldId> FindField(const Definition& definition, std::string_view name) {
   for (FieldId id = 0; id < definition.fields.size(); ++id) {
     if (definition.fields[id].name == name) return id;
