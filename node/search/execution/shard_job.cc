@@ -59,8 +59,9 @@ class TopHits {
     // A missing number is last in both directions. Without a sort key all ranks are equal, and the
     // keys decide.
     const uint64_t rank = std::isnan(number) ? UINT64_MAX : OrderedBits(number) ^ flipped_bits_;
-    if (top_.full() && !order_.Precedes(rank, hit.key, top_.worst())) return;
+    if (top_.full() && !PrecedesWorst(rank, hit.key)) return;
     top_.Add({rank, hit.score, hit.doc, hit.distances.empty() ? NAN : hit.distances[0]});
+    if (top_.full()) worst_key_ = index_.KeyOf(top_.worst().doc);
     budget.Spend(kAddNanos);
   }
 
@@ -82,23 +83,26 @@ class TopHits {
     float distance;
   };
   struct Order {
-    bool Precedes(uint64_t rank, std::string_view key, const Kept& other) const {
-      return rank != other.rank ? rank < other.rank
-                                : query.KeyPrecedes(key, index.KeyOf(other.doc));
-    }
     bool operator()(const Kept& a, const Kept& b) const {
-      return a.rank != b.rank ? a.rank < b.rank : Precedes(a.rank, index.KeyOf(a.doc), b);
+      if (a.rank != b.rank) return a.rank < b.rank;
+      return query.KeyPrecedes(index.KeyOf(a.doc), index.KeyOf(b.doc));
     }
 
     const Index& index;
     const Query& query;
   };
 
+  bool PrecedesWorst(uint64_t rank, std::string_view key) const {
+    const uint64_t worst_rank = top_.worst().rank;
+    return rank != worst_rank ? rank < worst_rank : order_.query.KeyPrecedes(key, worst_key_);
+  }
+
   const Index& index_;
   const Column& column_;
   const uint64_t flipped_bits_;
   const Order order_;
   TopHeap<Kept, Order> top_;
+  std::string worst_key_;  // Often all ranks are equal, and then each hit is compared with it.
 };
 
 // Null if the request merges by another kind of step, or has none.

@@ -1,13 +1,17 @@
 // The memory and the error of one job. Its rows and groups live in arenas, so a job that ends early
-// frees a few large blocks, however many rows it has. Thread-compatible.
+// frees large blocks, and not each of its rows. Thread-compatible.
 #ifndef SLOTMESH_NODE_SEARCH_EXECUTION_WORKSPACE_H_
 #define SLOTMESH_NODE_SEARCH_EXECUTION_WORKSPACE_H_
 
+#include <algorithm>
+#include <bit>
 #include <cstddef>
+#include <memory>
 #include <memory_resource>
 #include <new>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "node/data/size_class.h"
 #include "node/search/parser/first_error.h"
@@ -19,6 +23,8 @@ namespace slotmesh::node::search {
 class RowArena final : public std::pmr::memory_resource {
  public:
   explicit RowArena(FirstError& error) : error_(error) {}
+  RowArena(const RowArena&) = delete;
+  RowArena& operator=(const RowArena&) = delete;
 
   std::string_view Copy(std::string_view text) {
     if (text.empty()) return "";
@@ -31,33 +37,35 @@ class RowArena final : public std::pmr::memory_resource {
     return new (allocate(sizeof(T), alignof(T))) T(std::forward<Arguments>(arguments)...);
   }
   void Clear() {
-    if (bytes_ > 0) blocks_.release();
-    bytes_ = 0;
+    if (bytes_ == 0) return;
+    blocks_.clear();
+    next_ = first_block_;
+    room_ = sizeof(first_block_);
+    bytes_ = block_bytes_ = 0;
   }
-  size_t MemoryUsage() const { return heap_.bytes; }
+  size_t MemoryUsage() const { return block_bytes_; }
 
  private:
-  // Counts the blocks, which are larger than what is used of them.
-  struct CountingHeap final : std::pmr::memory_resource {
-    void* do_allocate(size_t size, size_t alignment) override {
-      bytes += RoundToSizeClass(size);
-      return std::pmr::new_delete_resource()->allocate(size, alignment);
-    }
-    void do_deallocate(void* block, size_t size, size_t alignment) override {
-      bytes -= RoundToSizeClass(size);
-      std::pmr::new_delete_resource()->deallocate(block, size, alignment);
-    }
-    bool do_is_equal(const memory_resource& other) const noexcept override {
-      return this == &other;
-    }
-
-    size_t bytes = 0;
-  };
+  // Blocks grow only up to this size. The allocator can then give those of an ended query to the
+  // running ones, so the process needs little more than the limit of queries' memory.
+  static constexpr size_t kBlockBytesMax = 256 << 10;
 
   void* do_allocate(size_t bytes, size_t alignment) override {
     bytes_ += bytes;
     error_.CheckLimit(bytes_, kResultBytesMax, "bytes in the result");
-    return blocks_.allocate(bytes, alignment);
+    if (std::align(alignment, bytes, next_, room_) == nullptr) {
+      // A large object gets a block of its own, so that the present one stays in use.
+      if (bytes > kBlockBytesMax / 4) return AddBlock(bytes);
+      room_ = std::max(bytes, std::min(kBlockBytesMax, std::bit_ceil(2 * bytes_)));
+      next_ = AddBlock(room_);
+    }
+    room_ -= bytes;
+    return std::exchange(next_, static_cast<char*>(next_) + bytes);
+  }
+  // The block suits any alignment that the arena's objects have.
+  void* AddBlock(size_t bytes) {
+    block_bytes_ += RoundToSizeClass(bytes);
+    return blocks_.emplace_back(std::make_unique_for_overwrite<char[]>(bytes)).get();
   }
   void do_deallocate(void*, size_t, size_t) override {}
   bool do_is_equal(const memory_resource& other) const noexcept override { return this == &other; }
@@ -65,8 +73,10 @@ class RowArena final : public std::pmr::memory_resource {
   FirstError& error_;
   size_t bytes_ = 0;
   char first_block_[512];
-  CountingHeap heap_;
-  std::pmr::monotonic_buffer_resource blocks_{first_block_, sizeof(first_block_), &heap_};
+  void* next_ = first_block_;
+  size_t room_ = sizeof(first_block_);
+  std::vector<std::unique_ptr<char[]>> blocks_;
+  size_t block_bytes_ = 0;
 };
 
 struct Workspace {
