@@ -22,7 +22,19 @@ BuiltInSearch::BuiltInSearch(Engine& engine, KeyspaceListener& listener,
 }
 
 bool BuiltInSearch::Send(const slots::NodeId& to, std::string frame) {
+  sent_bytes_ += frame.size();
   return cluster_->router().Send(to, std::move(frame));
+}
+
+uint64_t BuiltInSearch::UncountedBytes(absl::FunctionRef<void()> refresh_gauge) {
+  // Another thread frees the sent frames, which the gauge notices only when it is refreshed. Until
+  // then a large result would count against maxmemory, and evict keys.
+  constexpr uint64_t kDriftBytesMax = 256 << 10;
+  if (sent_bytes_ >= kDriftBytesMax) {
+    refresh_gauge();
+    sent_bytes_ = 0;
+  }
+  return family_.indexes.bytes().uncounted + family_.query_memory.bytes();
 }
 
 ExtensionFamily BuiltInSearch::AsExtension() {

@@ -6,6 +6,7 @@
 
 #include <string>
 
+#include "absl/functional/function_ref.h"
 #include "admin/monitoring/metrics.h"
 #include "node/commands/server/info_text.h"
 #include "node/engine/extension_family.h"
@@ -27,9 +28,8 @@ class BuiltInSearch final : private search::Membership {
   }
 
   ExtensionFamily AsExtension();
-  uint64_t uncounted_bytes() const {
-    return family_.indexes.bytes().uncounted + family_.query_memory.bytes();
-  }
+  // The bytes to subtract from the memory gauge. May call `refresh_gauge` first.
+  uint64_t UncountedBytes(absl::FunctionRef<void()> refresh_gauge);
   void WriteInfo(InfoText& text) const;
   admin::SearchMetrics Metrics() const;
 
@@ -42,6 +42,7 @@ class BuiltInSearch final : private search::Membership {
   Engine& engine_;
   ClusterNode* const cluster_;
   search::SearchFamily family_;
+  uint64_t sent_bytes_ = 0;  // Since the last call of `refresh_gauge`.
 };
 
 }  // namespace slotmesh::node

@@ -64,7 +64,7 @@ absl::Status Node::Parts::AddSearch() {
                                            search::Scheduler::Host{engine.clock, post, Delayer()},
                                            cluster.get());
   server_family.write_search_info = [this](InfoText& text) { search->WriteInfo(text); };
-  memory_limit.AddUncounted([this] { return search->uncounted_bytes(); });
+  memory_limit.AddUncounted([this] { return search->UncountedBytes([this] { gauge.Refresh(); }); });
   return modules.part<modules::BuiltInFamilies>().Add(search->AsExtension());
 }
 

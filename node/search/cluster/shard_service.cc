@@ -1,5 +1,6 @@
 #include "node/search/cluster/shard_service.h"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,7 +32,9 @@ class ShardService::Call final : private ScheduledTask {
   // The coordinator has probed the call, so a further window of parts may be sent.
   void OpenWindow() {
     if (is_window_full()) {
-      window_size_ = kWindowBytes;
+      // The calls divide one window among them. The buffers of a link count against maxmemory, and
+      // gRPC keeps a read buffer as large as the bursts that it has seen.
+      window_size_ = std::max(kFirstWindowBytes, kWindowBytes / service_.calls_.size());
       Wake();
     }
     window_bytes_ = 0;

@@ -329,6 +329,35 @@ TEST(SearchSimulation, ALargeAnswerWaitsForASlowCoordinator) {
   EXPECT_GT(world.Await(asked).size(), 5 * kWindow);
 }
 
+TEST(SearchSimulation, LargeAnswersDivideOneWindow) {
+  constexpr size_t kQueries = 8;
+  SearchWorld world(1);
+  SimMember& asked = world.Primary(1);
+  SimMember& other = world.Primary(0);
+  for (int key = 0; key < 20; ++key)
+    other.node.Call(StrCat("HSET ", KeyOf(0, key), " big ", std::string(kWindowBytes / 4, 'x')));
+  std::vector<std::unique_ptr<Client>> clients;
+  for (size_t i = 0; i < kQueries; ++i)
+    asked.node.Send(*clients.emplace_back(asked.node.Connect()), "FT.SEARCH i * LIMIT 0 1000");
+  const auto deliver = [](SimMember& from, SimMember& to) {
+    size_t bytes = 0;
+    for (const std::string& frame : std::exchange(from.sent[to.self()], {})) {
+      bytes += frame.size();
+      to.node.family.router->OnFrame(from.self(), frame);
+    }
+    to.node.Settle();
+    return bytes;
+  };
+  deliver(asked, other);  // The calls.
+  deliver(other, asked);  // Their first windows.
+  deliver(asked, other);  // The acknowledgements.
+  // Each call sends at least one document, however small its share is.
+  const size_t in_flight = deliver(other, asked);
+  EXPECT_GE(in_flight, kQueries * kWindowBytes / 4);
+  EXPECT_LT(in_flight, kQueries * kWindowBytes / 2);
+  for (const std::unique_ptr<Client>& client : clients) asked.node.test.Forget(*client);
+}
+
 TEST(SearchSimulation, ADeepPageLoadsNoRowBeforeIt) {
   SearchWorld world(1);
   SimMember& asked = world.Primary(1);
