@@ -21,7 +21,7 @@ class CursorsTest : public testing::Test {
 
   // Returns the rows of the reply, and remembers its id.
   std::string Rows(const std::string& line) {
-    const std::string reply = node_.Call(line);
+    std::string reply = node_.Call(line);
     if (reply.starts_with('-')) return reply;
     const size_t last = reply.rfind(" :");
     id_ = reply.substr(last + 2);

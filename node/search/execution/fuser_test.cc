@@ -24,7 +24,7 @@ class FuserTest : public testing::Test {
 
   // Returns the total and the results.
   std::string Hybrid(std::string_view text, std::string_view rest) {
-    const std::string reply =
+    std::string reply =
         shards_.Ask(StrCat("HYBRID SEARCH ", text, " VSIM @v $v ", rest, " PARAMS 2 v aa"));
     if (reply.starts_with("(error)")) return reply;
     const size_t begin = std::strlen("[total_results, ");

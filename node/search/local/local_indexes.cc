@@ -82,10 +82,10 @@ void LocalIndexes::SyncWithCatalog() {
   for (const auto& [database, definition] : catalog_.All()) {
     if (!engine_.keyspace.Has(database)) continue;
     std::shared_ptr<LiveIndex>& index = indexes_[definition.get()];
-    const auto is_predecessor = [&](const auto& entry) {
+    const auto is_predecessor = [database = database, &next = *definition](const auto& entry) {
       const IndexUpdater& old = entry.second->updater();
-      return old.database() == database && old.definition()->name == definition->name &&
-             OnlyAddsFields(*old.definition(), *definition);
+      return old.database() == database && old.definition()->name == next.name &&
+             OnlyAddsFields(*old.definition(), next);
     };
     if (auto kept = dropped.extract(definition.get())) {
       index = std::move(kept.mapped());
