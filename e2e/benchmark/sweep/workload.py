@@ -36,6 +36,11 @@ def text_member(index: int) -> str:
     return f"member:{index:05d}"
 
 
+def id_member(index: int) -> int:
+    """An id of nine digits. Different indexes give different ids, in no order."""
+    return 100_000_000 + index * 618_033_989 % 900_000_000
+
+
 @dataclasses.dataclass(frozen=True, eq=False)
 class Data:
     """What a workload finds in its keys."""

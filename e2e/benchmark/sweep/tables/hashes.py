@@ -2,7 +2,7 @@
 
 import dataclasses
 
-from benchmark.sweep.workload import SMALL_KEYS, VALUE, Command, Data, on, text_member
+from benchmark.sweep.workload import SMALL_KEYS, VALUE, Command, Data, id_member, on, text_member
 
 
 def _fill(data: Data, key: str, numbers: range) -> list[Command]:
@@ -21,6 +21,8 @@ SMALL = Data("hash of 10", _fill, 10, "listpack", SMALL_KEYS, words=_WORDS)
 MEDIUM = Data("hash of 100", _fill, 100, "listpack")
 LARGE = Data("hash of 1000", _fill, 1000, "hashtable", words=_WORDS)
 _WIDE = Data("hash of 10 x 1 kB", _fill, 10, "hashtable", value="v" * 1024)
+_LONG = Data("hash of 10 x 100 bytes", _fill, 10, "hashtable", SMALL_KEYS, value="v" * 100)
+_IDS = Data("hash of 100 ids", _fill, 100, "listpack", value=1000, member=id_member)
 _COUNTERS = [dataclasses.replace(data, title=f"{data.title} numbers", value=1000)
              for data in (SMALL, LARGE)]
 # Each server has an encoding of its own for small hashes whose fields expire.
@@ -31,7 +33,7 @@ _EXPIRING = [
 
 WORKLOADS = [
     *on(
-        [SMALL, MEDIUM, LARGE, _WIDE],
+        [SMALL, MEDIUM, LARGE, _WIDE, _LONG, _IDS],
         "HGET <key> <member>",
         "HMGET <key> <members>",
         "HSET <key> <member> <value>",

@@ -1,6 +1,6 @@
 """Workloads of lists."""
 
-from benchmark.sweep.workload import SMALL_KEYS, Command, Data, on
+from benchmark.sweep.workload import SMALL_KEYS, Command, Data, id_member, on
 
 
 def _fill(data: Data, key: str, numbers: range) -> list[Command]:
@@ -14,12 +14,13 @@ def _shuffled_number(index: int) -> int:
 SMALL = Data("list of 10", _fill, 10, "listpack", SMALL_KEYS)
 LARGE = Data("list of 1000", _fill, 1000, "quicklist")
 _WIDE = Data("list of 100 x 1 kB", _fill, 100, "quicklist", member=lambda i: f"{i:x>1024}")
+_IDS = Data("list of 50 ids", _fill, 50, "listpack", member=id_member)
 _NUMBERS = [Data(f"list of {size} numbers", _fill, size, "listpack", member=_shuffled_number)
             for size in (10, 1000)]
 
 WORKLOADS = [
     *on(
-        [SMALL, LARGE, _WIDE],
+        [SMALL, LARGE, _WIDE, _IDS],
         "LPUSH <key> <member>; RPOP <key>",
         "RPUSH <key> <member>; LPOP <key>",
         "RPUSH <key> <members>; LPOP <key> 10",

@@ -1,6 +1,6 @@
 """Workloads of sets."""
 
-from benchmark.sweep.workload import SMALL_KEYS, Command, Data, on, times
+from benchmark.sweep.workload import SMALL_KEYS, Command, Data, id_member, on, times
 
 
 def _fill(data: Data, key: str, numbers: range) -> list[Command]:
@@ -18,10 +18,11 @@ _MEDIUM = Data("set of 100", _fill, 100, "listpack")
 LARGE = Data("set of 1000", _fill, 1000, "hashtable", words=_WORDS)
 _FEW_NUMBERS = Data("set of 10 numbers", _fill, 10, "intset", SMALL_KEYS, member=_number)
 NUMBERS = Data("set of 500 numbers", _fill, 500, "intset", member=_number)
+_IDS = Data("set of 2000 ids", _fill, 2000, "hashtable", member=id_member)
 
 WORKLOADS = [
     *on(
-        [SMALL, _MEDIUM, LARGE, _FEW_NUMBERS, NUMBERS],
+        [SMALL, _MEDIUM, LARGE, _FEW_NUMBERS, NUMBERS, _IDS],
         "SADD <key> <member>",
         "SREM <key> <member>; SADD <key> <member>",
         "SISMEMBER <key> <member>",
@@ -31,7 +32,7 @@ WORKLOADS = [
         "SDIFF <key> <other>",
     ),
     *on(
-        [SMALL, LARGE, NUMBERS],
+        [SMALL, LARGE, NUMBERS, _IDS],
         "SCARD <key>",
         "SMISMEMBER <key> <members>",
         "SMOVE <key> <out> <member>; SMOVE <out> <key> <member>",

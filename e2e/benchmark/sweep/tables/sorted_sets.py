@@ -1,6 +1,6 @@
 """Workloads of sorted sets. A member's score is its number, unless the data says otherwise."""
 
-from benchmark.sweep.workload import SMALL_KEYS, Command, Data, on, text_member
+from benchmark.sweep.workload import SMALL_KEYS, Command, Data, id_member, on, text_member
 
 
 def _fill(data: Data, key: str, numbers: range) -> list[Command]:
@@ -20,6 +20,8 @@ SMALL = Data("zset of 10", _fill, 10, "listpack", SMALL_KEYS, words=_WORDS)
 _MEDIUM = Data("zset of 100", _fill, 100, "listpack")
 LARGE = Data("zset of 1000", _fill, 1000, "skiplist")
 _WIDE = Data("zset of 100 x 256 bytes", _fill, 100, "skiplist", member=lambda i: f"{i:x>256}")
+_IDS = [Data(f"zset of {size} ids", _fill, size, encoding, member=id_member)
+        for size, encoding in ((50, "listpack"), (2000, "skiplist"))]
 _SIZES = ((10, "listpack"), (1000, "skiplist"))
 _FRACTIONS = [Data(f"zset of {size} fractions", _fill_fractions, size, encoding)
               for size, encoding in _SIZES]
@@ -28,7 +30,7 @@ _EQUAL = [Data(f"zset of {size} equal scores", _fill_equal, size, encoding)
 
 WORKLOADS = [
     *on(
-        [SMALL, _MEDIUM, LARGE, _WIDE],
+        [SMALL, _MEDIUM, LARGE, _WIDE, *_IDS],
         "ZREM <key> <member>; ZADD <key> <index> <member>",
         "ZINCRBY <key> 5 <member>; ZINCRBY <key> -5 <member>",
         "ZSCORE <key> <member>",
