@@ -199,7 +199,8 @@ struct FunctionReport {
   uint64_t total = 0;
 };
 
-// What a user takes of a node. The numbers from `requests` to `delayed_micros` are per second.
+// A user's usage and limits on a node. The numbers from `requests` to `delayed_micros` are per
+// second.
 struct UserLoad {
   std::string name;
   std::string limits;  // As in the directive user-limits. Empty if it has none.

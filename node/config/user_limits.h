@@ -1,4 +1,4 @@
-// What a user may take of each node, and the value of the directive user-limits.
+// The limits of a user on each node, and the value of the directive user-limits.
 //
 // The value is pairs of words: a user's name, and limits such as
 // cpu=20%,requests=50000,connections=200. Plain values and pure functions.

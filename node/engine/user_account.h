@@ -1,4 +1,4 @@
-// What one user takes of this node, and the clients that its limits delay.
+// The usage and the limits of one user on this node, and the clients that its limits delay.
 //
 // Delayed clients resume in the order of their delay, in *waves*. A resumed client runs its checks
 // again, and returns to its place if those before it have used up the tokens. The size of a wave
@@ -37,7 +37,7 @@ struct UserCounts {
 
 class UserAccount {
  public:
-  // After a pause, a user may take so much at once.
+  // After a pause, a user may use this much at once.
   static constexpr double kBurstMicros = 10'000;
   static constexpr double kBurstSecondsOfRequests = 0.1;
   // A user cannot know what a command will take, so one slow command must not lock it out.
@@ -105,7 +105,7 @@ class UserAccount {
   // Call before `delayed_` changes.
   void CountDelay(int64_t now_ns);
 
-  bool limited_ = false;
+  bool limited_ = false;  // Caches limits_.any(), which each request tests.
   int64_t refilled_ns_ = 0;
   TokenBucket time_;
   TokenBucket requests_;

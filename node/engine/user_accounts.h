@@ -2,8 +2,9 @@
 // of their delayed clients.
 //
 // A user pays for its commands, and for its share of the *overhead*, which mostly goes to sockets.
-// That is four fifths of a GET without pipelining. Timing each system call would slow it down, so
-// fixed estimates divide the overhead, and the thread's CPU time scales the estimates.
+// Without pipelining, the overhead is four fifths of a GET's time. Timing each system call would
+// add to it, so fixed estimates divide the overhead, and the thread's CPU time scales the
+// estimates.
 //
 // An account exists from the user's first login until the user is deleted. Engine thread only.
 #ifndef SLOTMESH_NODE_ENGINE_USER_ACCOUNTS_H_
