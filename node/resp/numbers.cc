@@ -33,11 +33,45 @@ constexpr std::array<uint64_t, 20> kPowersOfTen = [] {
   return powers;
 }();
 
+// The next two functions work on eight digits in one word, whose lowest byte is the first digit.
+constexpr uint64_t kEachByte = 0x0101010101010101;
+constexpr uint64_t kEightDigitsEnd = 100'000'000;
+static_assert(std::endian::native == std::endian::little);
+
+// Absent if one of the eight bytes is no digit. Each step joins neighbouring groups of digits.
+std::optional<uint64_t> ParseEightDigits(const char* text) {
+  uint64_t word = 0;
+  std::memcpy(&word, text, sizeof(word));
+  word ^= kEachByte * '0';
+  // Adding 6 carries every value above 9 into the upper half of its byte.
+  if (((word | (word + kEachByte * 6)) & (kEachByte * 0xf0)) != 0) return std::nullopt;
+  word = (word * 10 + (word >> 8)) & 0x00ff00ff00ff00ff;
+  word = (word * 100 + (word >> 16)) & 0x0000ffff0000ffff;
+  return (word * 10'000 + (word >> 32)) & 0xffffffff;
+}
+
+// Each step halves all groups of digits. In this range, the two products with a shift equal
+// divisions by 100 and by 10. REQUIRES: value < kEightDigitsEnd.
+void FormatEightDigits(uint64_t value, char* out) {
+  uint64_t word = value / 10'000 | (value % 10'000) << 32;
+  uint64_t upper = (word * 10'486 >> 20) & 0x0000007f0000007f;
+  word = upper | (word - upper * 100) << 16;
+  upper = (word * 103 >> 10) & 0x000f000f000f000f;
+  word = (upper | (word - upper * 10) << 8) + kEachByte * '0';
+  std::memcpy(out, &word, sizeof(word));
+}
+
 // All digits, canonical, at most `max`.
 std::optional<uint64_t> ParseDigits(std::string_view text, uint64_t max) {
   if (text.empty() || text.size() > kInt64TextMax) return std::nullopt;
   if (text[0] == '0') return text.size() == 1 ? std::optional<uint64_t>(0) : std::nullopt;
   uint64_t value = 0;
+  if (text.size() >= sizeof(value)) {
+    const std::optional<uint64_t> first = ParseEightDigits(text.data());
+    if (!first.has_value()) return std::nullopt;
+    value = *first;
+    text.remove_prefix(sizeof(value));
+  }
   for (const char c : text) {
     const unsigned digit = static_cast<unsigned char>(c) - '0';
     if (digit > 9) return std::nullopt;
@@ -137,6 +171,8 @@ int DigitCount(uint64_t value) {
 size_t FormatUint64(uint64_t value, char* out) {
   const int digits = DigitCount(value);
   char* p = out + digits;
+  for (; value >= kEightDigitsEnd; value /= kEightDigitsEnd)
+    FormatEightDigits(value % kEightDigitsEnd, p -= sizeof(value));
   while (value >= 100) {
     p -= 2;
     std::memcpy(p, kTwoDigits + (value % 100) * 2, 2);

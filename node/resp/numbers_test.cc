@@ -33,6 +33,23 @@ TEST(NumbersTest, Int64IsCanonicalDecimalOnly) {
   EXPECT_EQ(ParseUint64("-1"), std::nullopt);
 }
 
+TEST(NumbersTest, EveryOtherByteSpoilsALongInteger) {
+  for (size_t at = 1; at < 10; ++at) {
+    for (int byte = 0; byte < 256; ++byte) {
+      std::string text = "1999999999";
+      text[at] = static_cast<char>(byte);
+      EXPECT_EQ(ParseInt64(text).has_value(), byte >= '0' && byte <= '9') << at << " " << byte;
+    }
+  }
+}
+
+TEST(NumbersTest, EachGroupOfFourDigitsIsFormattedInBothHalvesOfAWord) {
+  for (int64_t group = 0; group < 10'000; ++group) {
+    const int64_t value = 100'000'000 + group * 10'000 + (9999 - group);
+    EXPECT_EQ(IntText(value), std::to_string(value));
+  }
+}
+
 TEST(NumbersTest, Int64TextIsWhatPrintfGives) {
   std::mt19937_64 random(3);
   std::vector<int64_t> values = {

@@ -114,8 +114,12 @@ void Reply::BulkShared(std::shared_ptr<const void> owner, std::string_view bytes
 }
 
 void Reply::BulkInt(int64_t value) {
-  char text[kInt64TextMax];
-  Bulk({text, FormatInt64(value, text)});
+  // The digits go straight into the buffer. A copy of them would wait for their stores.
+  const auto bits = static_cast<uint64_t>(value);
+  const int length = value < 0 ? 1 + DigitCount(0 - bits) : DigitCount(bits);
+  char* const begin = out_->Reserve(kInt64TextMax + kHeaderMax);
+  char* const text = PutHeader(begin, '$', length);
+  out_->Advance(static_cast<size_t>(PutCrlf(text + FormatInt64(value, text)) - begin));
 }
 
 void Reply::Null() { out_->Append(resp3() ? "_\r\n" : "$-1\r\n"); }
