@@ -109,6 +109,7 @@ script_test(
     name = "newer_interfaces_test",
     data = [
         "//modules/testing:argv.so",
+        "//modules/testing:expirer.so",
         "//modules/testing:jobs.so",
         "//modules/testing:labels.so",
         "//modules/testing:raw_scans.so",
@@ -118,6 +119,7 @@ script_test(
     ],
     scripts = [
         "scripts/argv.script",
+        "scripts/expirer.script",
         "scripts/jobs.script",
         "scripts/labels.script",
         "scripts/raw_scans.script",

@@ -30,7 +30,7 @@ bool HasValueOf(const node::Keyspace& keyspace, const node::ExtensionTypes& type
   for (const int index : keyspace.indexes()) {
     keyspace.database(index).ForEach([&](int /*slot*/, const node::Entry& entry) {
       found = found || (entry.kind() == node::ValueKind::kExtension &&
-                        std::ranges::count(types, entry.object()->type) > 0);
+                        std::ranges::count(types, entry.object()->type()) > 0);
     });
   }
   return found;

@@ -288,7 +288,7 @@ bool TypeTable::HasType(std::string_view name) const {
 }
 
 bool TypeTable::CanCopy(const node::Object& object) const {
-  const auto& methods = static_cast<const RedisModuleType&>(*object.type).methods;
+  const auto& methods = static_cast<const RedisModuleType&>(*object.type()).methods;
   return methods.copy != nullptr || methods.copy2 != nullptr;
 }
 

@@ -40,7 +40,7 @@ struct ModuleValue : node::Object {
 };
 
 struct FreeModuleValue {
-  void operator()(ModuleValue* value) const { value->type->Free(value); }
+  void operator()(ModuleValue* value) const { value->type()->Free(value); }
 };
 using OwnedModuleValue = std::unique_ptr<ModuleValue, FreeModuleValue>;
 

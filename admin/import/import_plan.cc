@@ -24,10 +24,17 @@ namespace {
 
 constexpr int kSampledKeys = 64;  // For each database of each primary.
 
-// Returns the sizes of random keys by name. A size is 0 if the server does not report it.
-std::map<std::string, uint64_t> SampleKeySizes(const OpenConnection& open, const HostPort& server,
-                                               int database) {
-  std::map<std::string, uint64_t> sizes;
+struct KeySize {
+  uint64_t bytes = 0;  // It is 0 if the server does not report it.
+  // A large set, sorted set or stream, which slotmesh may store in a sixth of other servers' bytes.
+  bool may_shrink = false;
+};
+
+// Returns the sizes of random keys by name.
+std::map<std::string, KeySize> SampleKeySizes(const OpenConnection& open, const HostPort& server,
+                                              int database) {
+  constexpr uint64_t kLargeBytes = 4096;
+  std::map<std::string, KeySize> sizes;
   absl::StatusOr<RespClient> client = open(server);
   if (!client.ok()) return sizes;
   if (database != 0 && !StatusOfReply(server, client->Ask({"SELECT", absl::StrCat(database)})).ok())
@@ -37,7 +44,12 @@ std::map<std::string, uint64_t> SampleKeySizes(const OpenConnection& open, const
     if (!StatusOfReply(server, key).ok()) break;
     const absl::StatusOr<node::ReplyValue> size = client->Ask({"MEMORY", "USAGE", key->text});
     if (!size.ok()) break;
-    sizes[key->text] = std::max<int64_t>(0, size->integer);
+    KeySize& sample = sizes[key->text];
+    sample.bytes = std::max<int64_t>(0, size->integer);
+    if (sample.bytes < kLargeBytes) continue;
+    const absl::StatusOr<node::ReplyValue> type = client->Ask({"TYPE", key->text});
+    sample.may_shrink =
+        type.ok() && (type->text == "set" || type->text == "zset" || type->text == "stream");
   }
   return sizes;
 }
@@ -46,17 +58,22 @@ struct SampledDatabase {
   int number = 0;
   KeyPool pool;
   uint64_t replacing_percent = 0;  // The share of its keys that the destination has already.
+  double shrinking_share = 0;      // Of its bytes, those in keys that may shrink.
 };
 
-// Fills in the bytes and `replacing_percent`.
+// Fills in the bytes and the two shares.
 void SampleDatabase(const ImportOptions& options, const HostPort& server, ClusterWriter& writer,
                     SampledDatabase* database) {
   std::vector<KeyState> states;
   uint64_t bytes = 0;
+  uint64_t shrinking_bytes = 0;
   for (const auto& [key, size] : SampleKeySizes(options.open_source, server, database->number)) {
     states.push_back({database->number, key});
-    bytes += size;
+    bytes += size.bytes;
+    shrinking_bytes += size.may_shrink ? size.bytes : 0;
   }
+  if (bytes > 0)
+    database->shrinking_share = static_cast<double>(shrinking_bytes) / static_cast<double>(bytes);
   const uint64_t sampled = states.size();
   // A key counts at least one byte, because MeasureSource() divides by the sum.
   const uint64_t bytes_per_key = bytes == 0 ? 1 : 1 + bytes / sampled;
@@ -137,8 +154,10 @@ void MeasureSource(const ImportOptions& options, const CopySide& source,
     // INFO gives the total, and the samples divide it among the databases.
     const auto bytes = static_cast<double>(EstimateCopiedBytes(info, sampled_bytes, shares_server));
     for (SampledDatabase& database : samples) {
-      database.pool.bytes = static_cast<uint64_t>(bytes * static_cast<double>(database.pool.bytes) /
-                                                  static_cast<double>(sampled_bytes));
+      double share = static_cast<double>(database.pool.bytes) / static_cast<double>(sampled_bytes);
+      // The estimate has halved another server's bytes. A third of that is a sixth.
+      if (!info.contains("slotmesh_version")) share *= 1 - database.shrinking_share * 2 / 3;
+      database.pool.bytes = static_cast<uint64_t>(bytes * share);
       SpreadOverSlots(database, part.slots.HashSlots(), capacity);
     }
   }

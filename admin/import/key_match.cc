@@ -117,7 +117,7 @@ uint64_t HashOfGroups(const node::Stream& stream) {
 }
 
 ValueSummary SummariseObject(const node::Object& object, int64_t horizon_ms) {
-  ValueSummary summary{.kind = object.type->kind()};
+  ValueSummary summary{.kind = object.type()->kind()};
   ValueHasher hasher;
   // A field that is about to expire may be gone on one side already, so it is left out.
   if (summary.kind == node::ValueKind::kHash) {
@@ -130,7 +130,7 @@ ValueSummary SummariseObject(const node::Object& object, int64_t horizon_ms) {
                             {reinterpret_cast<const char*>(&pair.expiry), sizeof(pair.expiry)}});
         });
   } else {
-    object.type->Digest(object, hasher);
+    object.type()->Digest(object, hasher);
   }
   summary.content = hasher.hash();
   if (summary.kind == node::ValueKind::kStream) {
@@ -167,7 +167,7 @@ std::optional<ValueSummary> SummarisePayload(std::string_view payload, int64_t h
   ValueSummary summary{.kind = node::ValueKind::kModule};
   if (object.ok()) {
     summary = SummariseObject(**object, horizon_ms);
-    (*object)->type->Free(*object);
+    (*object)->type()->Free(*object);
   }
   if (has_type_id) summary.module_type = node::TypeId::NameBits(type_id);
   // Loading has rounded the numbers of a JSON document, so its text is examined too.

@@ -28,6 +28,16 @@ void DescribeKey(int database, const node::Entry& entry, KeyState* state) {
   state->absolute_ttl = entry.has_expiry();
 }
 
+// A payload has less than twice the bytes of its value in memory. The exception is a large set or
+// sorted set, where an integer of 20 characters can take three bytes. The payloads of other packed
+// values are far below any limit.
+uint64_t PayloadBytesMax(const node::Entry& entry) {
+  if (entry.is_string()) return 2 * entry.string_length();
+  const bool packs_integers =
+      entry.kind() == node::ValueKind::kSet || entry.kind() == node::ValueKind::kZset;
+  return (packs_integers ? 10 : 2) * entry.MemoryUsage(0);
+}
+
 // REQUIRES: the entry has a LargeValue.
 EncodedValue ValueWithMetadata(const node::Entry& entry) {
   EncodedValue value = *LargeValue::In(entry);
@@ -41,9 +51,9 @@ EncodedValue ValueWithMetadata(const node::Entry& entry) {
 }  // namespace
 
 absl::Status WriterSink::CheckValueSize(int database, const node::Entry& entry) {
-  // A payload has less than twice the bytes of its value in memory. That bound spares nearly all
-  // values their serialisation, and small ones even the request for the owner's limit.
-  const uint64_t bound = 2 * (entry.is_string() ? entry.string_length() : entry.MemoryUsage(0));
+  // This bound for the payload spares nearly all values their serialisation, and small ones even
+  // the request for the owner's limit.
+  const uint64_t bound = PayloadBytesMax(entry);
   if (bound <= RequestLimit::kBytesMin) return absl::OkStatus();
   KeyState state;
   DescribeKey(database, entry, &state);

@@ -26,7 +26,7 @@ class OneCursorSink final : public node::DigestSink {
 }  // namespace
 
 EncodedValue* LargeValue::In(const node::Entry& entry) {
-  if (entry.is_string() || dynamic_cast<const LargeValue*>(entry.object()->type) == nullptr)
+  if (entry.is_string() || dynamic_cast<const LargeValue*>(entry.object()->type()) == nullptr)
     return nullptr;
   return &static_cast<LargeValue*>(entry.object())->encoded_;
 }
@@ -49,7 +49,7 @@ void LargeValue::Digest(const Object& /*object*/, node::DigestSink& sink) const 
     return sink.Ordered(TypeAtStartOf(encoded_.body()));
   OneCursorSink of_array(sink);
   const auto take_slice = [&](const Object& slice) {
-    slice.type->Digest(slice, encoded_.kind() == node::ValueKind::kArray ? of_array : sink);
+    slice.type()->Digest(slice, encoded_.kind() == node::ValueKind::kArray ? of_array : sink);
     return absl::OkStatus();
   };
   const auto take_text = [&sink](std::string_view part) {

@@ -10,6 +10,7 @@
 #include "admin/restore/large_value.h"
 #include "admin/session/advice.h"
 #include "functions/engine/flags.h"
+#include "node/data/shared_names.h"
 #include "node/extensions/families.h"
 #include "node/persist/compressed_rdb.h"
 #include "node/persist/rdb_file_reader.h"
@@ -106,10 +107,13 @@ absl::Status FilePass::Read(const std::string& path, const node::MappedFile& fil
       absl::IsDataLoss(node::CheckRdbHeader(bytes, /*any_version=*/true))) {
     return absl::DataLossError(absl::StrCat(path, " is not an RDB file"));
   }
+  // The hashes share their names as they will at the destination, so that their sizes are right.
+  node::SharedNames shared_names(/*hash_seed=*/0);
   // A restore passes the values of extension types on as bytes, because a module may have saved
   // them.
   const node::TypeSettings settings{
       .sanitize = true,
+      .shared_names = &shared_names,
       .module_values = keeps_modules_ ? &modules_ : nullptr,
       .extension_types = keeps_modules_ ? nullptr : &node::AllExtensionTypes()};
   node::RdbFileReader reader(bytes, {.type_settings = settings, .check_checksum = !trusted}, *this);

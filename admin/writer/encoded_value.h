@@ -29,7 +29,7 @@ using ByteSink = absl::FunctionRef<absl::Status(std::string_view)>;
 using ReleaseBytes = std::function<void(std::string_view)>;
 
 struct FreeLoadedValue {
-  void operator()(node::Object* object) const { object->type->Free(object); }
+  void operator()(node::Object* object) const { object->type()->Free(object); }
 };
 using LoadedValue = std::unique_ptr<node::Object, FreeLoadedValue>;
 

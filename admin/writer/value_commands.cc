@@ -28,7 +28,7 @@ class ElementGatherer final : public node::DigestSink {
         sink_(sink) {}
 
   absl::Status Take(const node::Object& slice) {
-    slice.type->Digest(slice, *this);
+    slice.type()->Digest(slice, *this);
     Flush();
     if (is_array_) Emit({"ARSEEK", key_, cursor_});
     return status_;

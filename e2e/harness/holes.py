@@ -12,6 +12,10 @@ KINDS = {
     "lists": ("call('RPUSH', key, text, i)", 270),
     "sets": ("call('SADD', key, text, i)", 320),
     "sorted sets": ("call('ZADD', key, 1, text, 2, text .. i)", 1100),
+    "records": ("call('HSET', key, 'name', text:sub(70), 'text', text, 'id', i)", 210),
+    "lists of ids": ("for j = 1, 20 do call('RPUSH', key, 1e8 + i * j) end", 130),
+    "sets of ids": ("call('SADD', key, text) for j = 1, 9 do call('SADD', key, i * j) end", 420),
+    "sorted sets of ids": ("for j = 1, 20 do call('ZADD', key, j, 1e8 + i * j) end", 170),
     "streams": ("call('XADD', key, '1-1', 'a', text) call('XGROUP', 'CREATE', key, 'g', 0) "
                 "call('XREADGROUP', 'GROUP', 'g', 'c', 'STREAMS', key, '>')", 900),
     "arrays": ("call('ARSET', key, 0, text, i)", 300),

@@ -43,7 +43,8 @@ class FieldSetter {
         return 0;
       }
     }
-    if (value == REDISMODULE_HASH_DELETE) return Count(hash().Remove(field, clock_));
+    if (value == REDISMODULE_HASH_DELETE)
+      return Count(hash().Remove(field, clock_, key_.ctx->engine().type_settings));
     changed_ = true;
     const bool is_new =
         hash().Put(field, value->view(), {}, clock_, key_.ctx->engine().type_settings);

@@ -71,7 +71,7 @@ void MovedKeys::TakeValues(const node::Keyspace& keyspace, std::deque<Key>& keys
     const node::Entry* entry = Find(keyspace, key);
     if (entry == nullptr || entry->kind() != node::ValueKind::kModule) continue;
     auto& stored = static_cast<ModuleValue&>(*entry->object());
-    const auto& type = static_cast<const RedisModuleType&>(*stored.type);
+    const auto& type = static_cast<const RedisModuleType&>(*stored.type());
     const bool queues = notifies && type.module->follows_keys;
     if (stored.is_taken() || (!queues && !type.frees_inline())) continue;
     OwnedModuleValue taken(new ModuleValue(type, stored.Take()));

@@ -146,9 +146,8 @@ struct LentElement {
 std::optional<uint64_t> Lend(RedisModuleKey* key, uint64_t position,
                              std::vector<LentElement>* out) {
   if (const auto* set = key->ReadOf<node::Set>()) {
-    const bool packed = set->form() != node::Set::Form::kTable;
     return set->Scan(position, [&](std::string_view member) {
-      out->push_back({{member, packed}, std::nullopt});
+      out->push_back({{member, !set->StoresText(member)}, std::nullopt});
     });
   }
   if (const auto* hash = key->ReadOf<node::Hash>()) {
@@ -159,7 +158,7 @@ std::optional<uint64_t> Lend(RedisModuleKey* key, uint64_t position,
   }
   if (const auto* zset = key->ReadOf<node::Zset>()) {
     return zset->Scan(position, [&](std::string_view member, double score) {
-      out->push_back({{member, zset->is_small()}, LentText(score)});
+      out->push_back({{member, !zset->StoresText(member)}, LentText(score)});
     });
   }
   return std::nullopt;

@@ -27,7 +27,7 @@ RedisModuleType* ModuleTypeGetType(RedisModuleKey* key) noexcept {
   const ModuleValue* value = ValueAt(key);
   if (value == nullptr) return nullptr;
   // The ABI's type; modules compare it.
-  return const_cast<RedisModuleType*>(static_cast<const RedisModuleType*>(value->type));
+  return const_cast<RedisModuleType*>(static_cast<const RedisModuleType*>(value->type()));
 }
 
 // Of a key that is open for writing the module may change the value: what snapshots need of it is
@@ -49,7 +49,7 @@ int ModuleTypeSetValue(RedisModuleKey* key, RedisModuleType* type, void* value) 
 int ModuleTypeReplaceValue(RedisModuleKey* key, RedisModuleType* type, void* fresh,
                            void** old) noexcept {
   ModuleValue* value = ValueAt(key);
-  if (value == nullptr || !key->AdmitChange() || value->type != type) return REDISMODULE_ERR;
+  if (value == nullptr || !key->AdmitChange() || value->type() != type) return REDISMODULE_ERR;
   const node::EntryRef ref = key->Write();
   if (old != nullptr) *old = value->value;
   value->value = fresh;

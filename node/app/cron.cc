@@ -73,6 +73,7 @@ void Cron::TimedTick() {
 
 void Cron::Tick() {
   server_.BeginTurn();
+  FreeUnusedNames();
   RefreshMemory();
   engine_.stats.SampleRates(engine_.clock.MonotonicNanos() / kNanosPerMilli);
   server_.Housekeep();
@@ -124,6 +125,13 @@ void Cron::RefreshMemory() {
   engine_.used_memory_bytes = gauge_.used_bytes();
   engine_.stats.peak_memory_bytes =
       std::max(engine_.stats.peak_memory_bytes, engine_.used_memory_bytes);
+}
+
+// Once a second, so that the names of short-lived hashes stay shared in between.
+void Cron::FreeUnusedNames() {
+  if (engine_.turn_ns - names_freed_ns_ < kNanosPerSecond) return;
+  names_freed_ns_ = engine_.turn_ns;
+  engine_.shared_names.FreeUnused();
 }
 
 uint64_t Cron::ExpireFields(int database, std::string_view key) {

@@ -60,6 +60,7 @@ class Cron {
   // Also arms a timer for a wait that ends before the next tick.
   void EndDueWaits();
   void RefreshMemory();
+  void FreeUnusedNames();
   bool MayExpire() const;
   void ExpirySlice();
   uint64_t ExpireFields(int database, std::string_view key);
@@ -82,6 +83,7 @@ class Cron {
   SliceBudget expiry_slices_{/*wait_per_work=*/3};
   bool expiry_posted_ = false;
   int64_t last_tick_ns_ = 0;
+  int64_t names_freed_ns_ = 0;
   uint64_t commands_at_last_tick_ = 0;
 };
 

@@ -103,10 +103,10 @@ void BackupModuleData(CommandContext& ctx, Args args) {
 
 std::string JoinPieces(const List& pieces) {
   size_t bytes = 0;
-  pieces.type->VisitElements(pieces, [&bytes](std::string_view piece) { bytes += piece.size(); });
+  pieces.type()->VisitElements(pieces, [&bytes](std::string_view piece) { bytes += piece.size(); });
   std::string payload;
   payload.reserve(bytes);
-  pieces.type->VisitElements(pieces, [&payload](std::string_view piece) { payload += piece; });
+  pieces.type()->VisitElements(pieces, [&payload](std::string_view piece) { payload += piece; });
   return payload;
 }
 

@@ -351,6 +351,18 @@ Listpack::Listpack(std::string_view valid_bytes) {
   bytes_ = static_cast<uint8_t*>(bytes);
 }
 
+Listpack::Listpack(std::span<const ListpackItem> items) {
+  size_t total = kListpackEmptySize;
+  for (const ListpackItem& item : items) total += item.EncodedSize();
+  auto* out = static_cast<uint8_t*>(std::malloc(RoundToSizeClass(total)));
+  if (out == nullptr) throw std::bad_alloc();
+  bytes_ = out;
+  out = StoreLittleEndian(total, 4, out);
+  out = StoreLittleEndian(std::min<size_t>(items.size(), kListpackCountUnknown), 2, out);
+  for (const ListpackItem& item : items) out = item.Encode(out);
+  *out = kEnd;
+}
+
 Listpack::~Listpack() { std::free(mutable_bytes()); }
 
 size_t Listpack::MemoryUsage() const { return RoundToSizeClass(size_bytes()); }

@@ -1,6 +1,6 @@
 // Listpack: a sequence of strings and integers in one run of bytes, byte for byte as Redis keeps
-// it, so that it can be dumped and restored as it is. Small sets and sorted sets, the nodes of
-// lists and the blocks of streams are listpacks. A small hash is one only in files (pair_pack.h).
+// it, so that it can be dumped and restored as it is. Small sorted sets of texts, the nodes of
+// lists and the blocks of streams are listpacks. A small hash is one only in files (field_pack.h).
 //
 //   total bytes (4, little-endian) | elements (2; 65535: not known) | element ... | 0xff
 //   element: encoding and data | length of these, readable backwards (1 to 5 bytes)
@@ -30,7 +30,7 @@
 #include <utility>
 
 #include "node/data/memory_mover.h"
-#include "node/data/prefetch.h"
+#include "node/resp/numbers.h"
 
 namespace slotmesh::node {
 
@@ -49,6 +49,17 @@ using ListpackPos = const uint8_t*;
 struct ListpackText {
   char bytes[24];
 };
+
+// The text of `value`, in `scratch`.
+inline std::string_view IntegerText(int64_t value, ListpackText& scratch) {
+  return {scratch.bytes, FormatInt64(value, scratch.bytes)};
+}
+
+// Equals ParseInt64, but most other texts cost no call.
+inline std::optional<int64_t> AsInteger(std::string_view text) {
+  if (text.empty() || text[0] > '9') return std::nullopt;
+  return ParseInt64(text);
+}
 
 // An element as it is read: a string of the listpack, or an integer.
 struct ListpackValue {
@@ -103,12 +114,6 @@ class ListpackView {
   static bool Valid(std::string_view bytes, bool deep);
 
   const uint8_t* bytes() const { return bytes_; }
-  // Asks for the memory of the first elements: all of them, in most listpacks.
-  void Prefetch() const {
-    constexpr size_t kLines = 3;
-    constexpr size_t kCacheLine = 64;
-    for (size_t line = 0; line < kLines; ++line) node::Prefetch(bytes_ + line * kCacheLine);
-  }
   size_t size_bytes() const {
     uint32_t total;
     std::memcpy(&total, bytes_, sizeof(total));
@@ -171,6 +176,8 @@ class Listpack : public ListpackView {
   Listpack();
   // A copy of bytes that are a valid listpack.
   explicit Listpack(std::string_view valid_bytes);
+  // REQUIRES: the result stays below kListpackBytesMax.
+  explicit Listpack(std::span<const ListpackItem> items);
   Listpack(const Listpack&) = delete;
   Listpack(Listpack&& other) noexcept : ListpackView(std::exchange(other.bytes_, nullptr)) {}
   Listpack& operator=(const Listpack&) = delete;

@@ -67,8 +67,7 @@ bool ScoreSet::RelocateSome(uint64_t* next, uint64_t* next_rank, MemoryMover& mo
 }
 
 size_t ScoreSet::MemoryUsage() const {
-  return sizeof(*this) + blocks_.MemoryUsage() + blocks_.plain_bytes() + table_.MemoryUsage() +
-         tree_.MemoryUsage();
+  return blocks_.MemoryUsage() + blocks_.plain_bytes() + table_.MemoryUsage() + tree_.MemoryUsage();
 }
 
 void ScoreSet::CheckInvariants() const {

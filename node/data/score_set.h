@@ -67,15 +67,13 @@ class ScoreSet {
     return table_.Scan(cursor, visit);
   }
 
-  // Defragmentation of the object itself. Returns where it is now.
-  ScoreSet* Relocate(MemoryMover& mover) {
-    return mover.Move(this, [this](ScoreSet& copy) { copy.table_.OnMovedFrom(table_); });
-  }
+  // See BucketArray::OnMovedFrom.
+  void OnMovedFrom(const ScoreSet& original) { table_.OnMovedFrom(original.table_); }
   // Moves some members from the bucket `*next` on. After the last, moves the tree's nodes from
   // `*next_rank` on. Returns true when both are done.
   bool RelocateSome(uint64_t* next, uint64_t* next_rank, MemoryMover& mover);
 
-  // Bytes of table, nodes and members. O(1).
+  // Bytes of table, nodes and members, without the object itself. O(1).
   size_t MemoryUsage() const;
   // How many allocations there are.
   uint64_t Allocations() const { return tree_.nodes() + table_.bucket_count() + size(); }

@@ -206,6 +206,20 @@ bool ScoreTree::Previous(Place* place) {
   return true;
 }
 
+void ScoreTree::Visit(Place* place, uint64_t count, bool reverse,
+                      absl::FunctionRef<void(std::string_view member, double score)> visit) {
+  Place at = *place;  // Unlike `*place`, it can stay in registers.
+  for (; count > 0; --count) {
+    visit(at.get()->member(), at.get()->score);
+    if (reverse) {
+      Previous(&at);
+    } else {
+      Next(&at);
+    }
+  }
+  *place = at;
+}
+
 // --- Nodes of either kind. ---
 
 int ScoreTree::Count(const void* node, int level) {

@@ -82,6 +82,11 @@ class ScoreTree {
   // False at the first member. REQUIRES: !place->at_end().
   static bool Previous(Place* place);
 
+  // Visits `count` members from `place` on, or backwards, and advances `place` past them. REQUIRES:
+  // there are that many.
+  static void Visit(Place* place, uint64_t count, bool reverse,
+                    absl::FunctionRef<void(std::string_view member, double score)> visit);
+
   void Clear();
   // Every member, in order.
   void ForEach(absl::FunctionRef<void(ScoredMember*)> visit) const;

@@ -21,6 +21,7 @@
 #include "node/clients/slow_lane.h"
 #include "node/clients/watch_table.h"
 #include "node/config/config.h"
+#include "node/data/shared_names.h"
 #include "node/engine/load_progress.h"
 #include "node/engine/notify.h"
 #include "node/engine/replication_state.h"
@@ -105,6 +106,7 @@ struct Engine {
   UnitEnd* unit_end = nullptr;
   ServerObserver* observer = nullptr;  // Null: nobody listens.
   bool reports_results = false;        // To the observer, of every request.
+  SharedNames shared_names{keyspace.hash_seed()};
   TypeSettings type_settings;
   HeldKeys held_keys;
   SlowLane slow_lane{clock};

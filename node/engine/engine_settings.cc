@@ -64,6 +64,7 @@ void ApplyTypes(const Config& config, Engine& engine) {
       .stream_node_max_entries = config.stream_node_max_entries,
       .sanitize = config.sanitize_dump_payload == SanitizePayload::kYes,
       .hash_seed = engine.keyspace.hash_seed(),
+      .shared_names = &engine.shared_names,
       .module_values = engine.type_settings.module_values,
       .extension_types = engine.type_settings.extension_types,
   };

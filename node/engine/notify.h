@@ -75,6 +75,7 @@ class Notifier {
       TellNotedSlow();
   }
   bool AnybodyHears(NotifyFlag kind) const { return ((classes_ | module_classes_) & kind) != 0; }
+  bool modules_listen() const { return module_classes_ != 0; }
   bool modules_hear(NotifyFlag kind) const { return (module_classes_ & kind) != 0; }
 
  private:

@@ -62,7 +62,7 @@ std::string DigestText(const Entry& entry) {
 std::string BodyOf(const Object& object) {
   std::string body;
   RdbWriter writer(&body, /*compress=*/false);
-  object.type->Serialise(object, writer);
+  object.type()->Serialise(object, writer);
   return body;
 }
 

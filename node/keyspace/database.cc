@@ -385,7 +385,7 @@ Entry* Database::Extract(EntryRef& ref, const HashedKey& key) {
   Entry* entry = Remove(ref, key);
   // A module's value is unlinked from its old name. Metadata has a callback for that.
   if (entry->kind() == ValueKind::kModule) {
-    entry->object()->type->OnUnlinked(*entry->object(), {entry->key(), index_});
+    entry->object()->type()->OnUnlinked(*entry->object(), {entry->key(), index_});
   }
   SignalModified(key);
   return entry;

@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "node/resp/string_buffer.h"
+#include "node/types/compact_object.h"
 #include "node/types/module_values.h"
 #include "slots/base/check.h"
 
@@ -105,7 +106,7 @@ Entry* Entry::WithMetadata(Entry* entry, KeyMetadata* metadata) {
 
 void Entry::TellUnlinked(int database) const {
   if (has_metadata()) metadata()->OnUnlinked({key(), database});
-  if (placement() == Placement::kObject) object()->type->OnUnlinked(*object(), {key(), database});
+  if (placement() == Placement::kObject) object()->type()->OnUnlinked(*object(), {key(), database});
 }
 
 // A new entry with header and key; expiry and value are the caller's to write.
@@ -212,9 +213,18 @@ Entry* Entry::NewObject(std::string_view key, Object* object, UnixMillis expiry)
   Entry* entry = Allocate(
       {.key = key.size(), .expires = expiry != kNoExpiry, .placement = Placement::kObject}, key);
   if (expiry != kNoExpiry) entry->Store(sizeof(Entry), expiry);
-  entry->kind_ = static_cast<uint8_t>(object->type->kind());
-  entry->Store(entry->word_offset(), object);
+  entry->kind_ = static_cast<uint8_t>(object->type()->kind());
+  if (object->is_compact()) {
+    entry->Store(entry->word_offset(), CompactObject::ToWord(object));
+  } else {
+    entry->Store(entry->word_offset(), object);
+  }
   return entry;
+}
+
+void Entry::PinObject() {
+  if (!embeds_object()) return;
+  Store(word_offset(), CompactObject::FromWord(Load<uintptr_t>(word_offset())));
 }
 
 Entry* Entry::MoveToKey(Entry* entry, std::string_view key) {
@@ -239,8 +249,8 @@ Entry* Entry::CopyToKey(const Entry& entry, std::string_view key, int from_datab
                         int to_database) {
   Entry* copy = nullptr;
   if (entry.placement() == Placement::kObject) {
-    Object* object = entry.object()->type->CopyTo(*entry.object(), {entry.key(), from_database},
-                                                  {key, to_database});
+    Object* object = entry.object()->type()->CopyTo(*entry.object(), {entry.key(), from_database},
+                                                    {key, to_database});
     if (object == nullptr) return nullptr;
     copy = NewObject(key, object, entry.expiry());
   } else if (entry.is_integer()) {
@@ -266,7 +276,9 @@ Entry* Entry::CopyToKey(const Entry& entry, std::string_view key, int from_datab
 
 void Entry::ReleaseValue() {
   if (placement() == Placement::kBuffer) buffer()->Release();
-  if (placement() == Placement::kObject) object()->type->Free(object());
+  if (placement() != Placement::kObject) return;
+  if (!embeds_object()) return object()->type()->Free(object());
+  static_cast<const CompactType*>(object()->type())->Destroy(*object());
 }
 
 void Entry::Free(Entry* entry) {
@@ -426,20 +438,22 @@ size_t Entry::MemoryUsage(size_t samples, int database) const {
   size_t bytes = shape().Bytes();
   if (placement() == Placement::kBuffer) bytes += AllocatedForBuffer(buffer()->capacity());
   if (placement() == Placement::kObject) {
-    bytes += object()->type->MemoryUsageAt(*object(), samples, {key(), database});
+    bytes += object()->type()->MemoryUsageAt(*object(), samples, {key(), database});
+    if (!embeds_object() && object()->is_compact()) bytes += sizeof(CompactObject);
   }
   return bytes;
 }
 
 size_t Entry::FreeEffort(int database) const {
   if (placement() != Placement::kObject) return 1;
-  return object()->type->FreeEffortAt(*object(), {key(), database});
+  return object()->type()->FreeEffortAt(*object(), {key(), database});
 }
 
 void Entry::RelocateValue(MemoryMover& mover, RelocationPlace* place, int database) {
   if (placement() == Placement::kObject) {
-    Store(word_offset(),
-          object()->type->Relocate(object(), mover, place, {.key = key(), .database = database}));
+    Object* const moved =
+        object()->type()->Relocate(object(), mover, place, {.key = key(), .database = database});
+    if (!embeds_object()) Store(word_offset(), moved->is_compact() ? mover.Move(moved) : moved);
     return;
   }
   if (placement() == Placement::kBuffer && !buffer()->pinned()) {

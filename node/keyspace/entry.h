@@ -14,6 +14,8 @@
 // ENCODING says is independent of that: int, embstr up to 44 bytes, raw above or after a change in
 // place.
 //
+// A CompactObject takes the place of the Object*. It therefore moves with the entry.
+//
 // A StringBuffer is pinned while a reply (PinString) or the request that brought it holds it too. A
 // change in place then copies the buffer first, and defragmentation skips it. If the entry releases
 // a pinned buffer, the last pin frees it.
@@ -68,7 +70,7 @@ class Entry {
   static Entry* NewString(std::string_view key, std::string_view value, UnixMillis expiry,
                           StringBuffer* source = nullptr);
   static Entry* NewInteger(std::string_view key, int64_t value, UnixMillis expiry);
-  // Takes ownership of `object`.
+  // Takes ownership of `object`, which may move. Use object() afterwards.
   static Entry* NewObject(std::string_view key, Object* object, UnixMillis expiry);
   // Same value under another key; `entry` is left without value and freed (RENAME).
   static Entry* MoveToKey(Entry* entry, std::string_view key);
@@ -83,12 +85,12 @@ class Entry {
   bool is_string() const { return kind() == ValueKind::kString; }
   // What OBJECT ENCODING says.
   Encoding encoding() const {
-    return placement() == Placement::kObject ? object()->type->EncodingOf(*object())
+    return placement() == Placement::kObject ? object()->type()->EncodingOf(*object())
                                              : static_cast<Encoding>(encoding_);
   }
   // What TYPE says.
   std::string_view type_name() const {
-    return placement() == Placement::kObject ? object()->type->name() : KindName(kind());
+    return placement() == Placement::kObject ? object()->type()->name() : KindName(kind());
   }
 
   bool has_expiry() const { return (flags_ & kHasExpiry) != 0; }
@@ -139,12 +141,17 @@ class Entry {
   char* mutable_bytes();
 
   // --- Other kinds. REQUIRES: !is_string(). ---
-  Object* object() const { return Load<Object*>(word_offset()); }
+  Object* object() const {
+    if (!embeds_object()) return Load<Object*>(word_offset());
+    return reinterpret_cast<Object*>(const_cast<char*>(base()) + word_offset());
+  }
+  // Keeps the next result of object() valid when the entry moves. It may cost an allocation.
+  void PinObject();
 
   // No part of the value expires before (ValueType::NextDue); kNoExpiry for any string.
   UnixMillis PartsDue() const {
     if (placement() != Placement::kObject) return kNoExpiry;
-    return object()->type->NextDue(*object());
+    return object()->type()->NextDue(*object());
   }
 
   // True while a reply or a request holds the present value. Freeing the entry then returns almost
@@ -204,6 +211,7 @@ class Entry {
   size_t key_size() const {
     return (flags_ & kLongKey) == 0 ? key_length_ : Load<uint64_t>(key_length_offset());
   }
+  bool embeds_object() const { return Object::IsCompact(Load<uintptr_t>(word_offset())); }
   StringBuffer* buffer() const { return Load<StringBuffer*>(word_offset()); }
 
   uint8_t kind_ : 4;

@@ -23,7 +23,7 @@ absl::StatusOr<Entry*> LoadWithoutMetadata(std::string_view key, const DumpedVal
   const absl::StatusOr<Object*> object = LoadValue(value.type, reader, settings);
   if (!object.ok()) return object.status();
   if (!reader.at_end()) {
-    (*object)->type->Free(*object);
+    (*object)->type()->Free(*object);
     return absl::DataLossError("bytes behind a value's end");
   }
   return Entry::NewObject(key, *object, expiry);
@@ -32,8 +32,8 @@ absl::StatusOr<Entry*> LoadWithoutMetadata(std::string_view key, const DumpedVal
 }  // namespace
 
 const ValueType& EncoderOf(const Object& object, EncodedFor reader) {
-  const bool lossless = reader == EncodedFor::kSlotmesh && object.type == &StreamType();
-  return lossless ? LosslessStreamType() : *object.type;
+  const bool lossless = reader == EncodedFor::kSlotmesh && object.type() == &StreamType();
+  return lossless ? LosslessStreamType() : *object.type();
 }
 
 std::string DumpEntry(const Entry& entry, bool compress, int database, EncodedFor reader) {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "node/keyspace/testing/test_object.h"
+#include "node/types/list.h"
 
 namespace slotmesh::node {
 namespace {
@@ -101,6 +102,21 @@ TEST(Entry, AppendingGrowsInLargeSteps) {
   }
   EXPECT_EQ(ValueOf(*entry), model);
   EXPECT_LE(moves, 24);
+  Entry::Free(entry);
+}
+
+TEST(Entry, ACompactObjectMovesWithItsEntryUnlessItIsPinned) {
+  auto* list = new List;
+  list->Push(ListEnd::kTail, "element", {});
+  Entry* entry = Entry::NewObject("list", list, kNoExpiry);
+  EXPECT_EQ(entry->MemoryUsage(0), 32U + 16U);
+  entry = Entry::MoveToKey(Entry::WithExpiry(entry, kWhen), std::string(400, 'k'));
+  entry->PinObject();
+  const auto& pinned = static_cast<const List&>(*entry->object());
+  entry = Entry::MoveToKey(Entry::WithExpiry(entry, kNoExpiry), "list");
+  EXPECT_EQ(entry->object(), &pinned);
+  EXPECT_EQ(pinned.Peek(ListEnd::kHead).ToString(), "element");
+  EXPECT_EQ(entry->MemoryUsage(0), 32U + 8U + 16U);
   Entry::Free(entry);
 }
 

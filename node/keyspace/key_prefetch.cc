@@ -13,7 +13,7 @@ void PrefetchObjects(absl::Span<const Entry* const> entries) {
     if (!entry->is_string()) Prefetch(entry->object());
   }
   for (const Entry* entry : entries) {
-    if (!entry->is_string()) entry->object()->type->Prefetch(*entry->object());
+    if (!entry->is_string()) entry->object()->type()->Prefetch(*entry->object());
   }
 }
 

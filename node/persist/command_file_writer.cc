@@ -50,8 +50,8 @@ void CommandFileWriter::WriteValue(const node::Entry& entry) {
     return Command({"SET", entry.key(), entry.string_bytes(text)});
   }
   const Object& object = *entry.object();
-  if (object.type->Rewrite(object, {entry.key(), database_},
-                           [this](Args words) { ModuleCommand(words); })) {
+  if (object.type()->Rewrite(object, {entry.key(), database_},
+                             [this](Args words) { ModuleCommand(words); })) {
     return;
   }
   // A module's rewrite may have failed after its first commands.
@@ -61,7 +61,7 @@ void CommandFileWriter::WriteValue(const node::Entry& entry) {
     return Command({"RESTORE", entry.key(), "0", DumpEntry(entry, /*compress=*/false, database_)});
   }
   ElementCommands elements(command, entry.key(), chunk_.bytes);
-  object.type->Digest(object, elements);
+  object.type()->Digest(object, elements);
 }
 
 void CommandFileWriter::WriteHead(int database) {
@@ -104,7 +104,7 @@ bool CommandFileWriter::StringPart(const node::Entry& entry) {
 bool CommandFileWriter::Serialise(const node::Entry& entry, std::string* bytes) {
   const Object& object = *entry.object();
   RdbWriter writer(bytes, /*compress=*/false);
-  return object.type->SerialisePart(object, &part_->place, part_bytes_, writer);
+  return object.type()->SerialisePart(object, &part_->place, part_bytes_, writer);
 }
 
 // Types can be gone through in parts in one way, which is made for RDB: elements come from there.
@@ -116,7 +116,7 @@ bool CommandFileWriter::ElementsPart(const node::Entry& entry, ElementCommand co
   if (!std::exchange(part_->begun, true)) CHECK(reader.Length(&number));
   const Object& object = *entry.object();
   ElementCommands elements(command, entry.key(), chunk_.bytes);
-  elements.AddSerialised(object.type->RdbTypeOf(object), reader);
+  elements.AddSerialised(object.type()->RdbTypeOf(object), reader);
   return whole;
 }
 
@@ -125,7 +125,7 @@ bool CommandFileWriter::PayloadPart(const node::Entry& entry) {
   const Object& object = *entry.object();
   std::string bytes;
   if (!std::exchange(part_->begun, true)) {
-    bytes.push_back(static_cast<char>(object.type->RdbTypeOf(object)));
+    bytes.push_back(static_cast<char>(object.type()->RdbTypeOf(object)));
   }
   const bool whole = Serialise(entry, &bytes);
   std::string& out = chunk_.bytes;
@@ -141,7 +141,7 @@ bool CommandFileWriter::PayloadPart(const node::Entry& entry) {
     return false;
   }
   if (whole) {
-    const uint16_t version = DumpVersionOf(object.type->RdbTypeOf(object));
+    const uint16_t version = DumpVersionOf(object.type()->RdbTypeOf(object));
     bytes.push_back(static_cast<char>(version & 0xff));
     bytes.push_back(static_cast<char>(version >> 8));
   }
@@ -158,7 +158,7 @@ bool CommandFileWriter::ValuePart(const node::Entry& entry) {
   const Object& object = *entry.object();
   const ElementCommand command = CommandFor(object);
   if (command.name.empty()) return PayloadPart(entry);
-  if (ElementCommands::TakesSerialised(object.type->RdbTypeOf(object))) {
+  if (ElementCommands::TakesSerialised(object.type()->RdbTypeOf(object))) {
     return ElementsPart(entry, command);
   }
   WriteValue(entry);  // It is in one of its small forms.

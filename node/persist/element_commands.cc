@@ -9,8 +9,8 @@ namespace slotmesh::node {
 
 ElementCommand CommandFor(const Object& object) {
   // Fields that expire would need more than one command, and a reader that knows them.
-  if (object.type->NextDue(object) != kNoExpiry) return {};
-  return KindRow(object.type->kind()).element_command;
+  if (object.type()->NextDue(object) != kNoExpiry) return {};
+  return KindRow(object.type()->kind()).element_command;
 }
 
 void ElementCommands::Unordered(std::initializer_list<std::string_view> parts) {

@@ -83,10 +83,10 @@ bool RdbFileWriter::Part(int database, const node::Entry& entry) {
   if (entry.is_string()) return StringPart(database, entry);
   const Object& object = *entry.object();
   if (!part_.has_value()) {
-    WriteHead(database, entry, object.type->RdbTypeOf(object));
+    WriteHead(database, entry, object.type()->RdbTypeOf(object));
     part_.emplace();
   }
-  if (!object.type->SerialisePart(object, &*part_, part_bytes_, writer_)) return false;
+  if (!object.type()->SerialisePart(object, &*part_, part_bytes_, writer_)) return false;
   part_.reset();
   return true;
 }
@@ -94,8 +94,8 @@ bool RdbFileWriter::Part(int database, const node::Entry& entry) {
 void RdbFileWriter::Entry(int database, const node::Entry& entry) {
   if (!entry.is_string()) {
     const Object& object = *entry.object();
-    WriteHead(database, entry, object.type->RdbTypeOf(object));
-    object.type->Serialise(object, writer_);
+    WriteHead(database, entry, object.type()->RdbTypeOf(object));
+    object.type()->Serialise(object, writer_);
     return;
   }
   WriteHead(database, entry, RdbType::kString);

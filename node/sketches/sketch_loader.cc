@@ -12,7 +12,7 @@
 namespace slotmesh::node {
 
 SketchLoader::~SketchLoader() {
-  if (sketch_ != nullptr) sketch_->type->Free(sketch_);
+  if (sketch_ != nullptr) sketch_->type()->Free(sketch_);
 }
 
 bool SketchLoader::Add(RdbReader& part) {

@@ -32,7 +32,7 @@ class MeasuringMover : public MemoryMover {
 TEST(SketchMemoryTest, RelocationMovesAllBytesThatMemoryUsageCounts) {
   for (const uint64_t size : {20, 30'000}) {
     for (AnySketch& sketch : SketchOfEachKind(size)) {
-      const ValueType& type = *sketch->type;
+      const ValueType& type = *sketch->type();
       SCOPED_TRACE(type.name());
       const std::string before = StoredSketch(*sketch);
       MeasuringMover mover;

@@ -19,34 +19,35 @@ std::vector<std::string> PartsOf(const Object& sketch, size_t bytes) {
   SerialPlace place;
   for (bool last = false; !last;) {
     RdbWriter writer(&parts.emplace_back(), /*compress=*/false);
-    last = sketch.type->SerialisePart(sketch, &place, bytes, writer);
+    last = sketch.type()->SerialisePart(sketch, &place, bytes, writer);
   }
   return parts;
 }
 
 TEST(SketchTypesTest, AReplicaFromAnySnapshotEndsEqual) {
   for (const AnySketch& primary : SketchOfEachKind(20)) {
-    SCOPED_TRACE(primary->type->name());
+    SCOPED_TRACE(primary->type()->name());
     for (int round = 1; round < 40; ++round) {
       const AnySketch replica = LoadSketch(PartsOf(*primary, round));
       ASSERT_NE(replica, nullptr);
       ExerciseSketch(*primary, round, round);
       ExerciseSketch(*replica, round, round);
       ASSERT_EQ(StoredSketch(*replica), StoredSketch(*primary));
-      ASSERT_EQ(replica->type->MemoryUsage(*replica, 0), primary->type->MemoryUsage(*primary, 0));
+      ASSERT_EQ(replica->type()->MemoryUsage(*replica, 0),
+                primary->type()->MemoryUsage(*primary, 0));
     }
   }
 }
 
 TEST(SketchTypesTest, LargeValuesTravelInPartsOfTheAskedSize) {
   for (const AnySketch& sketch : SketchOfEachKind(100'000)) {
-    SCOPED_TRACE(sketch->type->name());
+    SCOPED_TRACE(sketch->type()->name());
     const std::vector<std::string> parts = PartsOf(*sketch, 200);
     for (const std::string& part : parts) ASSERT_LT(part.size(), 300u);
     const AnySketch loaded = LoadSketch(parts);
     ASSERT_NE(loaded, nullptr);
     EXPECT_TRUE(StoredSketch(*loaded) == StoredSketch(*sketch));
-    EXPECT_TRUE(StoredSketch(*AnySketch(sketch->type->Copy(*sketch))) == StoredSketch(*sketch));
+    EXPECT_TRUE(StoredSketch(*AnySketch(sketch->type()->Copy(*sketch))) == StoredSketch(*sketch));
   }
 }
 

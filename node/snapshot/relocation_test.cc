@@ -80,7 +80,7 @@ void PutRelocated(RelocatedState& state, int database, const Entry& entry) {
     value = entry.string_bytes(scratch);
   } else {
     Elements elements;
-    entry.object()->type->Digest(*entry.object(), elements);
+    entry.object()->type()->Digest(*entry.object(), elements);
     value = std::string(entry.type_name()) + " " + elements.Text();
   }
   EXPECT_TRUE(
@@ -138,24 +138,24 @@ void ChangeObject(Object& object, uint64_t number, const TypeSettings& settings)
                               std::string(number % 7 == 0 ? 70 : 0, 'x');
   const bool removes = number % 2 == 1;
   const FieldClock clock = {.now = kRelocationNow};
-  if (object.type->kind() == ValueKind::kHash) {
+  if (object.type()->kind() == ValueKind::kHash) {
     auto& hash = static_cast<Hash&>(object);
     if (removes && hash.size() > 1) {
-      hash.Remove(element, clock);
+      hash.Remove(element, clock, settings);
     } else {
       hash.Put(element, std::to_string(number), {}, clock, settings);
     }
-  } else if (object.type->kind() == ValueKind::kSet) {
+  } else if (object.type()->kind() == ValueKind::kSet) {
     auto& set = static_cast<Set&>(object);
     removes&& set.size() > 1 ? set.Remove(element) : set.Add(element, settings);
-  } else if (object.type->kind() == ValueKind::kZset) {
+  } else if (object.type()->kind() == ValueKind::kZset) {
     auto& zset = static_cast<Zset&>(object);
     if (removes && zset.size() > 1) {
       zset.Remove(element);
     } else {
       zset.Put(element, static_cast<double>(number % 17), settings);
     }
-  } else if (object.type->kind() == ValueKind::kList) {
+  } else if (object.type()->kind() == ValueKind::kList) {
     auto& list = static_cast<List&>(object);
     const ListEnd end = number % 5 < 2 ? ListEnd::kHead : ListEnd::kTail;
     if (removes && list.size() > 1) {
@@ -164,11 +164,11 @@ void ChangeObject(Object& object, uint64_t number, const TypeSettings& settings)
       list.ExpectGrowth(element.size(), 1, settings);
       list.Push(end, element, settings);
     }
-  } else if (object.type->kind() == ValueKind::kArray) {
+  } else if (object.type()->kind() == ValueKind::kArray) {
     auto& array = static_cast<Array&>(object);
     const uint64_t index = number % 5 == 0 ? Array::kIndexMax - number % 9000 : number / 2 % 200;
     removes&& array.count() > 1 ? array.Delete(index) : array.Set(index, element);
-  } else if (object.type->kind() == ValueKind::kVectorSet) {
+  } else if (object.type()->kind() == ValueKind::kVectorSet) {
     auto& set = static_cast<VectorSet&>(object);
     std::mt19937_64 random(number);
     set.Put(element, set.Encode({1, static_cast<float>(number % 100)}), /*effort=*/8, random);
@@ -189,8 +189,9 @@ void ChangeObject(Object& object, uint64_t number, const TypeSettings& settings)
 }
 
 // The same for the same state of `random`.
-void WriteOnce(Keyspace& keyspace, std::mt19937_64 random) {
+void WriteOnce(Keyspace& keyspace, SharedNames& shared_names, std::mt19937_64 random) {
   TypeSettings settings = SmallForms();
+  settings.shared_names = &shared_names;
   settings.hash_seed = keyspace.hash_seed();
   const std::string name = "key" + std::to_string(random() % 300);
   const HashedKey key = keyspace.Hash(name, static_cast<int>(name.back() % 4) * 100);
@@ -228,6 +229,7 @@ class Relocation : public testing::TestWithParam<uint64_t> {};
 TEST_P(Relocation, ChangesNothing) {
   const Keyspace::Options options = {
       .databases = kDatabases, .cluster = GetParam() % 2 == 1, .hash_seed = GetParam()};
+  SharedNames shared_names(GetParam());
   Keyspace moving(options);
   Keyspace still(options);
   Journal journal;
@@ -240,8 +242,9 @@ TEST_P(Relocation, ChangesNothing) {
   RelocatedState at_cut;
   uint64_t rounds = 0;
   for (int i = 0; i < 5'000; ++i) {
-    WriteOnce(moving, random);
-    WriteOnce(still, random);
+    WriteOnce(moving, shared_names, random);
+    WriteOnce(still, shared_names, random);
+    if (i % 100 == 0) shared_names.FreeUnused();
     uint64_t pieces = random() % 4;
     const uint64_t moved = mover.moved();
     if (pieces > 0) rounds += relocator.Step(mover, [&] { return --pieces == 0; });
@@ -269,16 +272,20 @@ TEST_P(Relocation, ChangesNothing) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Relocation, testing::Range<uint64_t>(1, 5));
 
-TEST(BigRelocation, ATreeOfThreeLevelsStaysLinked) {
+TEST(BigRelocation, TreesOfThreeLevelsStayLinked) {
   constexpr uint64_t kMembers = 10'000;
   const TypeSettings settings = {.hash_seed = 1};
   Zset zset(settings, kMembers, 0);
-  for (uint64_t i = 0; i < kMembers; ++i)
-    zset.Put(std::to_string(i), static_cast<double>(i), settings);
+  for (const char* prefix : {"", "text"}) {
+    for (uint64_t i = 0; i < kMembers; ++i)
+      zset.Put(prefix + std::to_string(i), static_cast<double>(i), settings);
+  }
+  const size_t bytes = zset.MemoryUsage();
   RestlessMover mover(1);
   RelocationPlace place;
   while (!zset.RelocateSome(&place, mover)) continue;
-  EXPECT_EQ(place.further, kMembers);
+  EXPECT_EQ(place.further, 2 * kMembers);
+  EXPECT_EQ(zset.MemoryUsage(), bytes);
   zset.CheckInvariants();
 }
 

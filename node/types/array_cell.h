@@ -14,8 +14,8 @@
 #include <string_view>
 
 #include "node/data/memory_mover.h"
+#include "node/data/set_member.h"
 #include "node/resp/numbers.h"
-#include "node/types/set_member.h"
 
 namespace slotmesh::node {
 

@@ -39,7 +39,7 @@ std::string SerialisedArray(const Array& array, size_t part_bytes = SIZE_MAX) {
   std::string out;
   RdbWriter writer(&out);
   SerialPlace place;
-  while (!array.type->SerialisePart(array, &place, part_bytes, writer)) continue;
+  while (!array.type()->SerialisePart(array, &place, part_bytes, writer)) continue;
   return out;
 }
 
@@ -244,7 +244,7 @@ TEST(ArrayTest, PartsAreTheSameBytesAndCanBeLoadedAsTheyCome) {
   for (bool whole = false; !whole;) {
     std::string part;
     RdbWriter writer(&part);
-    whole = array.type->SerialisePart(array, &place, 100, writer);
+    whole = array.type()->SerialisePart(array, &place, 100, writer);
     EXPECT_LT(part.size(), 200u);
     RdbReader reader(part);
     ASSERT_TRUE(loader->Add(reader));

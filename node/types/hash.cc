@@ -2,56 +2,34 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <new>
 #include <string>
 #include <utility>
 
 #include "absl/container/inlined_vector.h"
 #include "node/codec/rdb_writer.h"
 #include "node/data/hash.h"
+#include "node/data/size_class.h"
 #include "node/types/expiry_note.h"
 #include "slots/base/check.h"
 
 namespace slotmesh::node {
 
-class HashType final : public ValueType {
+class HashValueType final : public CompactTypeFor<Hash> {
  public:
-  explicit HashType(bool table) : table_(table) {}
-  bool is_table() const { return table_; }
-
-  ValueKind kind() const override { return ValueKind::kHash; }
-  std::string_view name() const override { return "hash"; }
-  Encoding EncodingOf(const Object&) const override {
-    return table_ ? Encoding::kHashtable : Encoding::kListpack;
-  }
-  void Free(Object* object) const override { delete static_cast<Hash*>(object); }
+  Encoding EncodingOf(const Object& object) const override { return Of(object).encoding(); }
   size_t FreeEffort(const Object& object) const override {
-    return table_ ? static_cast<const Hash&>(object).size() : 1;
-  }
-  size_t MemoryUsage(const Object& object, size_t) const override {
-    return static_cast<const Hash&>(object).MemoryUsage();
-  }
-  Object* Copy(const Object& object) const override {
-    return static_cast<const Hash&>(object).Copy();
-  }
-  void Prefetch(const Object& object) const override {
-    const Hash& hash = static_cast<const Hash&>(object);
-    return table_ ? node::Prefetch(hash.table_) : hash.pack_.Prefetch();
+    return Of(object).is_table() ? Of(object).size() : 1;
   }
   // Only a hash with fields that expire needs a form that older readers do not know.
   RdbType RdbTypeOf(const Object& object) const override {
-    if (!table_) return RdbType::kHashListpack;
-    return static_cast<const Hash&>(object).expiring() > 0 ? RdbType::kHash2 : RdbType::kHash;
-  }
-  void Serialise(const Object& object, RdbWriter& writer) const override {
-    SerialPlace place;
-    (void)SerialisePart(object, &place, SIZE_MAX, writer);
+    if (Of(object).encoding() == Encoding::kListpack) return RdbType::kHashListpack;
+    return Of(object).expiring() > 0 ? RdbType::kHash2 : RdbType::kHash;
   }
   bool SerialisePart(const Object& object, SerialPlace* place, size_t bytes,
                      RdbWriter& writer) const override {
-    const auto& hash = static_cast<const Hash&>(object);
-    if (!table_) {
-      writer.String(hash.pack_.ToListpack());
+    const Hash& hash = Of(object);
+    if (!hash.is_table()) {
+      SerialisePack(hash, writer);
       return true;
     }
     constexpr uint32_t kAhead = 2;
@@ -62,7 +40,7 @@ class HashType final : public ValueType {
       if (for_redis) writer.Millis(0);  // What the expiries are counted from.
       writer.Length(hash.size());
     }
-    const FieldTable& fields = hash.table_->fields;
+    const FieldTable& fields = hash.table().fields;
     while (place->next < fields.bucket_count() && writer.size() - begin < bytes) {
       const auto bucket = static_cast<uint32_t>(place->next++);
       fields.PrefetchElementsAt(bucket + kAhead);
@@ -78,60 +56,65 @@ class HashType final : public ValueType {
     return place->next == fields.bucket_count();
   }
   void Digest(const Object& object, DigestSink& sink) const override {
-    static_cast<const Hash&>(object).ForEach({.hide_expired = false}, [&](const Hash::Pair& pair) {
+    Of(object).ForEach({.hide_expired = false}, [&](const Hash::Pair& pair) {
       if (pair.expiry == kNoExpiry) return sink.Unordered({pair.field, pair.value});
       sink.Unordered({pair.field, pair.value, std::to_string(pair.expiry)});
     });
   }
   Object* Relocate(Object* object, MemoryMover& mover, RelocationPlace* place,
                    const KeyPlace&) const override {
-    Hash* hash = mover.Move(static_cast<Hash*>(object));
-    if (table_) {
-      hash->table_ = mover.Move(
-          hash->table_, [&](Hash::Table& copy) { copy.fields.OnMovedFrom(hash->table_->fields); });
-      hash->table_->expiries.reset(mover.Move(hash->table_->expiries.release()));
-      place->done = hash->table_->fields.RelocateSome(&place->next, mover);
-    } else {
-      hash->pack_.Relocate(mover);
+    auto& hash = static_cast<Hash&>(*object);
+    if (!hash.is_table()) {
+      hash.Write<FieldPack>()->Relocate(mover);
       place->done = true;
+      return object;
     }
-    return hash;
+    Hash::Table* const old = &hash.table();
+    hash.Hold(Hash::Form::kTable,
+              mover.Move(old, [&](Hash::Table& copy) { copy.fields.OnMovedFrom(old->fields); }));
+    hash.table().expiries.reset(mover.Move(hash.table().expiries.release()));
+    place->done = hash.table().fields.RelocateSome(&place->next, mover);
+    return object;
   }
-  UnixMillis NextDue(const Object& object) const override {
-    return table_ ? static_cast<const Hash&>(object).NextDue() : kNoExpiry;
-  }
+  UnixMillis NextDue(const Object& object) const override { return Of(object).NextDue(); }
 
  private:
-  const bool table_;
+  static void SerialisePack(const Hash& hash, RdbWriter& writer) {
+    if (hash.encoding() == Encoding::kListpack) return writer.String(hash.pack()->ToListpack());
+    writer.Length(hash.size());
+    hash.ForEach({}, [&](const Hash::Pair& pair) {
+      writer.String(pair.field);
+      writer.String(pair.value);
+    });
+  }
 };
 
 namespace {
 
-const HashType kPackType(false);
-const HashType kTableHashType(true);
+const HashValueType kHashType;
 
 }  // namespace
 
-Hash::Hash() : Object(kPackType) { new (&pack_) PairPack(); }
+const ValueType& HashType() { return kHashType; }
 
-Hash::Hash(std::string_view valid_listpack) : Object(kPackType) {
-  new (&pack_) PairPack(ListpackView(reinterpret_cast<const uint8_t*>(valid_listpack.data())));
+Hash::Hash() : CompactObject(kKind) { Emplace<FieldPack>(Form::kPack); }
+
+Hash::Hash(std::string_view valid_listpack, const TypeSettings& settings) : CompactObject(kKind) {
+  Emplace<FieldPack>(Form::kPack,
+                     ListpackView(reinterpret_cast<const uint8_t*>(valid_listpack.data())),
+                     settings.shared_names);
 }
-
-Hash::Hash(const PairPack& pack) : Object(kPackType) { new (&pack_) PairPack(pack); }
 
 Hash::~Hash() {
   if (!is_table()) {
-    pack_.~PairPack();
+    Destroy<FieldPack>();
     return;
   }
-  while (!table_->fields.Drain(64, &HashField::Free)) continue;
-  delete table_;
+  while (!table().fields.Drain(64, &HashField::Free)) continue;
+  delete &table();
 }
 
-bool Hash::is_table() const { return static_cast<const HashType*>(type)->is_table(); }
-
-uint64_t Hash::size() const { return is_table() ? table_->fields.size() : pack_.count(); }
+uint64_t Hash::size() const { return is_table() ? table().fields.size() : pack()->count(); }
 
 uint64_t Hash::CountVisible(const FieldClock& clock) const {
   if (!clock.hide_expired || expiring() == 0) return size();
@@ -144,7 +127,7 @@ uint64_t Hash::CountVisible(const FieldClock& clock) const {
 
 FieldTable::Position Hash::FindInTable(std::string_view field, uint64_t hash,
                                        const FieldClock& clock) const {
-  const FieldTable::Position at = table_->fields.Find(hash, field);
+  const FieldTable::Position at = table().fields.Find(hash, field);
   if (at && clock.Hides(*FieldTable::At(at))) return {};
   return at;
 }
@@ -152,30 +135,39 @@ FieldTable::Position Hash::FindInTable(std::string_view field, uint64_t hash,
 bool Hash::Find(std::string_view field, const FieldClock& clock, Scratch& scratch,
                 Pair* pair) const {
   if (!is_table()) {
-    const PairPack::Position at = pack_.Find(field);
-    if (at != nullptr) *pair = PairAt(at, scratch);
-    return at != nullptr;
+    std::string_view value;
+    if (!pack()->Find(field, scratch.value, &value)) return false;
+    *pair = {field, value};
+    return true;
   }
   const FieldTable::Position at =
-      FindInTable(field, HashBytes(field, table_->fields.seed()), clock);
+      FindInTable(field, HashBytes(field, table().fields.seed()), clock);
   if (at) *pair = PairOf(*FieldTable::At(at));
   return static_cast<bool>(at);
 }
 
 bool Hash::Contains(std::string_view field, const FieldClock& clock) const {
-  if (!is_table()) return pack_.Find(field) != nullptr;
-  return static_cast<bool>(FindInTable(field, HashBytes(field, table_->fields.seed()), clock));
+  if (!is_table()) return pack()->Contains(field);
+  return static_cast<bool>(FindInTable(field, HashBytes(field, table().fields.seed()), clock));
 }
 
 // --- Changing ---
 
+bool Hash::AdmitToPack(std::string_view field, std::string_view value,
+                       const TypeSettings& settings) {
+  const size_t bytes = field.size() + value.size();
+  const uint64_t longest = settings.hash_max_listpack_value;
+  if (form() == Form::kPack && field.size() <= longest && value.size() <= longest)
+    return pack()->CanGrow(bytes);
+  set_form(Form::kWidePack);
+  return size() < kWideFieldsMax && pack()->size_bytes() + bytes <= kWideBytesMax;
+}
+
 bool Hash::Put(std::string_view field, std::string_view value, const PutOptions& options,
                const FieldClock& clock, const TypeSettings& settings) {
   if (!is_table()) {
-    const uint64_t longest = settings.hash_max_listpack_value;
-    if (options.expiry == kNoExpiry && field.size() <= longest && value.size() <= longest &&
-        pack_.CanGrow(field.size() + value.size())) {
-      if (!pack_.Put(field, value)) return false;
+    if (options.expiry == kNoExpiry && AdmitToPack(field, value, settings)) {
+      if (!Write<FieldPack>()->Put(field, value, settings.shared_names)) return false;
       if (size() > settings.hash_max_listpack_entries) ConvertToTable(settings.hash_seed);
       return true;
     }
@@ -199,12 +191,12 @@ HashField* Hash::Table::ChangeField(HashField* field, std::string_view value, Un
 
 bool Hash::PutInTable(std::string_view field, std::string_view value, const PutOptions& options,
                       const FieldClock& clock) {
-  FieldTable& fields = table_->fields;
+  FieldTable& fields = table().fields;
   const uint64_t hash = HashBytes(field, fields.seed());
   const FieldTable::Position at = fields.Find(hash, field);
   if (!at) {
     const FieldTable::Position place =
-        fields.Insert(hash, table_->NewField(field, value, options.expiry));
+        fields.Insert(hash, table().NewField(field, value, options.expiry));
     if (options.expiry != kNoExpiry) NoteExpiry(place, kNoExpiry, options.expiry, clock.now);
     return true;
   }
@@ -212,7 +204,7 @@ bool Hash::PutInTable(std::string_view field, std::string_view value, const PutO
   const bool was_hidden = clock.Hides(*old);
   const UnixMillis before = old->expiry();
   const UnixMillis after = options.keep_expiry && !was_hidden ? before : options.expiry;
-  HashField* changed = table_->ChangeField(old, value, after);
+  HashField* changed = table().ChangeField(old, value, after);
   if (changed != old) FieldTable::Replace(at, changed);
   if (before != after) NoteExpiry(at, before, after, clock.now);
   return was_hidden;
@@ -225,19 +217,15 @@ void Hash::Expect(uint64_t fields, const TypeSettings& settings) {
 }
 
 void Hash::Erase(uint64_t hash, FieldTable::Position at) {
-  HashField* field = table_->fields.Erase(hash, at);
-  if (field->expires() && --table_->expiries->count == 0) table_->expiries.reset();
-  table_->field_bytes -= field->MemoryUsage();
+  HashField* field = table().fields.Erase(hash, at);
+  if (field->expires() && --table().expiries->count == 0) table().expiries.reset();
+  table().field_bytes -= field->MemoryUsage();
   HashField::Free(field);
 }
 
-bool Hash::Remove(std::string_view field, const FieldClock& clock) {
-  if (!is_table()) {
-    const PairPack::Position at = pack_.Find(field);
-    if (at != nullptr) pack_.Erase(at);
-    return at != nullptr;
-  }
-  const uint64_t hash = HashBytes(field, table_->fields.seed());
+bool Hash::Remove(std::string_view field, const FieldClock& clock, const TypeSettings& settings) {
+  if (!is_table()) return Write<FieldPack>()->Erase(field, settings.shared_names);
+  const uint64_t hash = HashBytes(field, table().fields.seed());
   const FieldTable::Position at = FindInTable(field, hash, clock);
   if (at) Erase(hash, at);
   return static_cast<bool>(at);
@@ -251,26 +239,25 @@ void Hash::ConvertToTable(uint64_t seed) {
     if (table->fields.Find(hash, pair.field)) return;
     table->fields.Insert(hash, table->NewField(pair.field, pair.value, kNoExpiry));
   });
-  pack_.~PairPack();
-  table_ = table;
-  type = &kTableHashType;
+  Destroy<FieldPack>();
+  Hold(Form::kTable, table);
 }
 
 // --- Expiry ---
 
 uint64_t Hash::expiring() const {
-  return is_table() && table_->expiries != nullptr ? table_->expiries->count : 0;
+  return is_table() && table().expiries != nullptr ? table().expiries->count : 0;
 }
 
 UnixMillis Hash::NextDue() const {
   if (expiring() == 0) return kNoExpiry;
-  return std::max(table_->expiries->earliest, table_->expiries->pause_until);
+  return std::max(table().expiries->earliest, table().expiries->pause_until);
 }
 
 void Hash::NoteExpiry(FieldTable::Position at, UnixMillis before, UnixMillis after,
                       UnixMillis now) {
   FieldTable::SetNote(at, ExpiryNote(after, now));
-  std::unique_ptr<Expiries>& expiries = table_->expiries;
+  std::unique_ptr<Expiries>& expiries = table().expiries;
   if (expiries == nullptr) expiries = std::make_unique<Expiries>();
   expiries->count += static_cast<uint64_t>(after != kNoExpiry) - (before != kNoExpiry ? 1 : 0);
   if (expiries->count == 0) return expiries.reset();
@@ -285,13 +272,13 @@ void Hash::SetExpiry(std::string_view field, UnixMillis expiry, const FieldClock
     if (expiry == kNoExpiry) return;
     ConvertToTable(settings.hash_seed);
   }
-  FieldTable& fields = table_->fields;
+  FieldTable& fields = table().fields;
   const FieldTable::Position at = fields.Find(HashBytes(field, fields.seed()), field);
   CHECK(static_cast<bool>(at));
   HashField* old = FieldTable::At(at);
   const UnixMillis before = old->expiry();
   if (before == expiry) return;
-  HashField* changed = table_->ChangeField(old, old->value(), expiry);
+  HashField* changed = table().ChangeField(old, old->value(), expiry);
   if (changed != old) FieldTable::Replace(at, changed);
   NoteExpiry(at, before, expiry, clock.now);
 }
@@ -299,8 +286,8 @@ void Hash::SetExpiry(std::string_view field, UnixMillis expiry, const FieldClock
 // Removes what is due in the bucket of the sweep and renews the notes of what only looked due.
 void Hash::SweepBucket(UnixMillis now, uint64_t fields_max, uint64_t* removed,
                        absl::FunctionRef<void(std::string_view)> visit) {
-  FieldTable& fields = table_->fields;
-  Expiries& expiries = *table_->expiries;
+  FieldTable& fields = table().fields;
+  Expiries& expiries = *table().expiries;
   absl::InlinedVector<HashField*, 16> due;
   fields.VisitBucket(expiries.bucket, [&](FieldTable::Position at) {
     const uint16_t note = FieldTable::NoteAt(at);
@@ -322,7 +309,7 @@ void Hash::SweepBucket(UnixMillis now, uint64_t fields_max, uint64_t* removed,
     const uint64_t hash = HashBytes(field->name(), fields.seed());
     Erase(hash, fields.Find(hash, field->name()));
     ++*removed;
-    if (table_->expiries == nullptr) return;
+    if (table().expiries == nullptr) return;
   }
 }
 
@@ -330,8 +317,8 @@ void Hash::EndSweep(UnixMillis now) {
   // A sweep of a big table is not begun again at once: it may take at most a few percent of the
   // time.
   constexpr uint32_t kBucketsPerPauseMillisecond = 200;
-  Expiries& expiries = *table_->expiries;
-  const uint32_t buckets = table_->fields.bucket_count();
+  Expiries& expiries = *table().expiries;
+  const uint32_t buckets = table().fields.bucket_count();
   // Where the table shrank, fields may have moved to buckets that had been passed.
   const bool may_have_missed = buckets < expiries.buckets_at_begin;
   expiries.earliest = may_have_missed ? INT64_MIN : expiries.earliest_met;
@@ -344,21 +331,21 @@ bool Hash::RemoveDue(UnixMillis now, const Sweep& bounds,
   uint64_t removed = 0;
   uint64_t looked = 0;
   while (expiring() > 0) {
-    Expiries& expiries = *table_->expiries;
+    Expiries& expiries = *table().expiries;
     if (expiries.buckets_at_begin == 0) {
       if (NextDue() >= now) return true;
       expiries.bucket = 0;
-      expiries.buckets_at_begin = table_->fields.bucket_count();
+      expiries.buckets_at_begin = table().fields.bucket_count();
       expiries.earliest_met = INT64_MAX;
     }
-    if (expiries.bucket >= table_->fields.bucket_count()) {
+    if (expiries.bucket >= table().fields.bucket_count()) {
       EndSweep(now);
       return NextDue() >= now;
     }
     if (removed >= bounds.fields_max || looked++ >= bounds.buckets_max) return false;
     SweepBucket(now, bounds.fields_max, &removed, visit);
     // A bucket with more than may go now is looked at again.
-    if (removed < bounds.fields_max && expiring() > 0) ++table_->expiries->bucket;
+    if (removed < bounds.fields_max && expiring() > 0) ++table().expiries->bucket;
   }
   return true;
 }
@@ -370,11 +357,12 @@ bool Hash::Random(absl::BitGenRef random, const FieldClock& clock, Scratch& scra
   if (empty()) return false;
   if (!is_table()) {
     const auto index = static_cast<uint32_t>(Below(random, size()));
-    *pair = PairAt(pack_.At(index), scratch);
+    const FieldPack::Pair packed = pack()->At(index, scratch);
+    *pair = {packed.field, packed.value};
     return true;
   }
   for (int i = 0; i < kRandomTriesMax; ++i) {
-    const HashField* field = table_->fields.Sample([&](uint64_t n) { return Below(random, n); });
+    const HashField* field = table().fields.Sample([&](uint64_t n) { return Below(random, n); });
     if (clock.Hides(*field)) continue;
     *pair = PairOf(*field);
     return true;
@@ -383,54 +371,58 @@ bool Hash::Random(absl::BitGenRef random, const FieldClock& clock, Scratch& scra
 }
 
 Hash* Hash::Copy() const {
-  if (!is_table()) return new Hash(pack_);
   auto* copy = new Hash();
-  const uint64_t seed = table_->fields.seed();
+  if (!is_table()) {
+    copy->Destroy<FieldPack>();
+    copy->Emplace<FieldPack>(form(), *pack());
+    return copy;
+  }
+  const uint64_t seed = table().fields.seed();
   copy->ConvertToTable(seed);
-  FieldTable& to = copy->table_->fields;
-  to.Reserve(table_->fields.size());
-  for (uint32_t i = 0; i < table_->fields.bucket_count(); ++i) {
-    table_->fields.VisitBucket(i, [&](FieldTable::Position at) {
+  FieldTable& to = copy->table().fields;
+  to.Reserve(table().fields.size());
+  for (uint32_t i = 0; i < table().fields.bucket_count(); ++i) {
+    table().fields.VisitBucket(i, [&](FieldTable::Position at) {
       const HashField& field = *FieldTable::At(at);
       to.Insert(HashBytes(field.name(), seed),
-                copy->table_->NewField(field.name(), field.value(), field.expiry()),
+                copy->table().NewField(field.name(), field.value(), field.expiry()),
                 FieldTable::NoteAt(at));
     });
   }
   if (expiring() > 0) {
-    copy->table_->expiries = std::make_unique<Expiries>(*table_->expiries);
-    copy->table_->expiries->buckets_at_begin = 0;
+    copy->table().expiries = std::make_unique<Expiries>(*table().expiries);
+    copy->table().expiries->buckets_at_begin = 0;
   }
   return copy;
 }
 
 size_t Hash::MemoryUsage() const {
-  if (!is_table()) return sizeof(Hash) + pack_.MemoryUsage();
-  return sizeof(Hash) + sizeof(Table) + table_->fields.MemoryUsage() + table_->field_bytes +
-         (table_->expiries != nullptr ? sizeof(Expiries) : 0);
+  if (!is_table()) return pack()->MemoryUsage();
+  return RoundToSizeClass(sizeof(Table)) + table().fields.MemoryUsage() + table().field_bytes +
+         (table().expiries != nullptr ? sizeof(Expiries) : 0);
 }
 
 void Hash::CheckInvariants() const {
   if (!is_table()) {
-    pack_.CheckInvariants();
+    pack()->CheckInvariants();
     absl::flat_hash_set<std::string> seen;
     ForEach({}, [&](const Pair& pair) { CHECK(seen.emplace(pair.field).second); });
     return;
   }
-  table_->fields.CheckInvariants();
+  table().fields.CheckInvariants();
   uint64_t field_bytes = 0;
   uint64_t expiring = 0;
-  for (uint32_t i = 0; i < table_->fields.bucket_count(); ++i) {
-    table_->fields.VisitBucket(i, [&](FieldTable::Position at) {
+  for (uint32_t i = 0; i < table().fields.bucket_count(); ++i) {
+    table().fields.VisitBucket(i, [&](FieldTable::Position at) {
       const HashField& field = *FieldTable::At(at);
       CHECK_EQ(field.expires(), FieldTable::NoteAt(at) != kNoExpiryNote);
       expiring += field.expires();
       field_bytes += field.MemoryUsage();
     });
   }
-  CHECK_EQ(field_bytes, table_->field_bytes);
+  CHECK_EQ(field_bytes, table().field_bytes);
   CHECK_EQ(expiring, this->expiring());
-  CHECK_EQ(expiring == 0, table_->expiries == nullptr);
+  CHECK_EQ(expiring == 0, table().expiries == nullptr);
 }
 
 }  // namespace slotmesh::node

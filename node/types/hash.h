@@ -1,14 +1,15 @@
-// Hash: fields with values, in a PairPack while it is small, then in a table with one allocation
+// Hash: fields with values, in a FieldPack while it is small, then in a table with one allocation
 // per field. OBJECT ENCODING and the directives call the small form "listpack", and files hold it
 // as one.
 //
-// It becomes a table as hash-max-listpack-entries and hash-max-listpack-value say, or when a field
-// is to expire, and never goes back. Fields that expire stay until somebody removes them
+// It becomes a "hashtable" as hash-max-listpack-entries and hash-max-listpack-value say, or when a
+// field is to expire, and never goes back. A small hash with a long field or value has that
+// encoding too, but stays in its pack. Fields that expire stay until somebody removes them
 // (RemoveDue); until then a FieldClock says whether they are still seen. size() counts them.
 //
 // Fields are handed out as texts; `scratch` holds them where the pack keeps integers, so a text
 // is valid until the next change or the next use of the same scratch. Thread-compatible; owns all
-// it holds. 16 bytes, which form it is in says its ValueType. Cost: O(1) in a table, O(n) in a
+// it holds. Cost: O(1) in a table, O(n) in a
 // pack; 47 to 48 bytes per field of 14 bytes with a value of 16 in a table. Expiry costs 8
 // bytes for each field that has one, and no index: a field's note in the table says roughly when it
 // is due, and a sweep reads notes alone.
@@ -26,8 +27,9 @@
 #include "absl/random/uniform_int_distribution.h"
 #include "absl/status/statusor.h"
 #include "node/codec/rdb_reader.h"
+#include "node/data/field_pack.h"
 #include "node/data/listpack.h"
-#include "node/data/pair_pack.h"
+#include "node/types/compact_object.h"
 #include "node/types/hash_field.h"
 #include "node/types/type_settings.h"
 #include "node/types/value_loader.h"
@@ -43,7 +45,9 @@ struct FieldClock {
   bool Hides(const HashField& field) const { return hide_expired && field.IsExpired(now); }
 };
 
-class Hash : public Object {
+const ValueType& HashType();
+
+class Hash : public CompactObject {
  public:
   static constexpr ValueKind kKind = ValueKind::kHash;
 
@@ -52,15 +56,20 @@ class Hash : public Object {
     std::string_view value;
     UnixMillis expiry = kNoExpiry;
   };
-  using Scratch = PairPack::Scratch;
+  using Scratch = FieldPack::Scratch;
 
   // Empty.
   Hash();
   // REQUIRES: a valid listpack of an even number of elements.
-  explicit Hash(std::string_view valid_listpack);
+  Hash(std::string_view valid_listpack, const TypeSettings& settings);
   ~Hash();
 
-  bool is_table() const;
+  bool is_table() const { return form() == Form::kTable; }
+  Encoding encoding() const {
+    return form() == Form::kPack ? Encoding::kListpack : Encoding::kHashtable;
+  }
+  // True if other hashes may have the same list of field names.
+  bool shares_names() const { return !is_table() && pack()->shares_names(); }
   uint64_t size() const;
   bool empty() const { return size() == 0; }
   // Fields that are seen. O(1) where none expires, else O(n).
@@ -82,10 +91,10 @@ class Hash : public Object {
   void Expect(uint64_t fields, const TypeSettings& settings);
   // See HashTable::Reserve.
   void Reserve(uint64_t fields) {
-    if (is_table()) table_->fields.Reserve(fields);
+    if (is_table()) table().fields.Reserve(fields);
   }
   // False if it was not there.
-  bool Remove(std::string_view field, const FieldClock& clock);
+  bool Remove(std::string_view field, const FieldClock& clock, const TypeSettings& settings);
 
   // Calls visit(const Pair&) for each field that is seen, until it returns true. Visits may not
   // change the hash. True if it was stopped.
@@ -134,8 +143,17 @@ class Hash : public Object {
   void CheckInvariants() const;
 
  private:
-  friend class HashType;
+  friend class HashValueType;
 
+  enum class Form : uint8_t {
+    kPack,
+    kWidePack,  // It has had a field or value above hash-max-listpack-value.
+    kTable,
+  };
+
+  // The limits of a wide pack. Beyond them, a table is much faster and hardly larger.
+  static constexpr uint64_t kWideFieldsMax = 128;
+  static constexpr size_t kWideBytesMax = 4096;
   static constexpr int kRandomTriesMax = 100;
 
   // Of the fields that expire.
@@ -164,13 +182,12 @@ class Hash : public Object {
   static Pair PairOf(const HashField& field) {
     return {field.name(), field.value(), field.expiry()};
   }
-  explicit Hash(const PairPack& pack);
 
-  static Pair PairAt(PairPack::Position at, Scratch& scratch) {
-    PairPack::Pair pair;
-    PairPack::Read(at, scratch, &pair);
-    return {pair.field, pair.value};
-  }
+  Form form() const { return static_cast<Form>(form_number()); }
+  Reading<FieldPack> pack() const { return Read<FieldPack>(); }
+  Table& table() const { return Held<Table>(); }
+  // False if the hash must become a table for this pair.
+  bool AdmitToPack(std::string_view field, std::string_view value, const TypeSettings& settings);
   FieldTable::Position FindInTable(std::string_view field, uint64_t hash,
                                    const FieldClock& clock) const;
   bool PutInTable(std::string_view field, std::string_view value, const PutOptions& options,
@@ -182,11 +199,6 @@ class Hash : public Object {
                    absl::FunctionRef<void(std::string_view)> visit);
   void EndSweep(UnixMillis now);
   void ConvertToTable(uint64_t seed);
-
-  union {
-    PairPack pack_;
-    Table* table_;
-  };
 };
 
 // A hash out of a body in one of the forms kHash, kHash2, kHashListpack, kHashZiplist, kHashZipmap.
@@ -198,16 +210,12 @@ std::unique_ptr<ValueLoader> NewHashLoader(RdbType form, const TypeSettings& set
 template <typename Visit>
 bool Hash::ForEachUntil(const FieldClock& clock, Visit&& visit) const {
   if (!is_table()) {
-    Scratch scratch;
-    PairPack::Pair pair;
-    for (PairPack::Position at = pack_.begin(), end = pack_.end(); at != end;) {
-      at = PairPack::Read(at, scratch, &pair);
-      if (visit(Pair{pair.field, pair.value})) return true;
-    }
-    return false;
+    return pack()->ForEachUntil([&](const FieldPack::Pair& pair) {
+      return visit(Pair{pair.field, pair.value});
+    });
   }
   constexpr uint32_t kAhead = 2;
-  const FieldTable& fields = table_->fields;
+  const FieldTable& fields = table().fields;
   bool stop = false;
   for (uint32_t i = 0; i < fields.bucket_count() && !stop; ++i) {
     fields.PrefetchElementsAt(i + kAhead);
@@ -222,7 +230,7 @@ bool Hash::ForEachUntil(const FieldClock& clock, Visit&& visit) const {
 template <typename Visit>
 uint64_t Hash::Scan(uint64_t cursor, const FieldClock& clock, Visit&& visit) const {
   if (is_table()) {
-    return table_->fields.Scan(cursor, [&](const HashField& field) {
+    return table().fields.Scan(cursor, [&](const HashField& field) {
       if (!clock.Hides(field)) visit(PairOf(field));
     });
   }
@@ -251,7 +259,7 @@ void Hash::Sample(uint64_t count, absl::BitGenRef random, const FieldClock& cloc
   }
   absl::flat_hash_set<const HashField*> taken;
   while (taken.size() < count) {
-    const HashField* field = table_->fields.Sample([&](uint64_t n) { return Below(random, n); });
+    const HashField* field = table().fields.Sample([&](uint64_t n) { return Below(random, n); });
     if (!clock.Hides(*field) && taken.insert(field).second) visit(PairOf(*field));
   }
 }

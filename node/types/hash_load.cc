@@ -114,6 +114,7 @@ absl::StatusOr<Object*> RefillHash(const Hash& hash, RdbReader& reader,
 }
 
 bool HasFieldTwice(const Hash& hash) {
+  if (hash.shares_names()) return false;
   absl::flat_hash_set<std::string> seen;
   return hash.ForEachUntil(
       {}, [&](const Hash::Pair& pair) { return !seen.emplace(pair.field).second; });
@@ -125,7 +126,7 @@ absl::StatusOr<Object*> LoadListpack(std::string_view bytes, RdbReader& reader,
   const ListpackView view(reinterpret_cast<const uint8_t*>(bytes.data()));
   if (view.empty()) return EmptyHash(reader);
   if (view.count() % 2 != 0) return MalformedHash(reader, "a field without value");
-  auto hash = std::make_unique<Hash>(bytes);
+  auto hash = std::make_unique<Hash>(bytes, settings);
   if (hash->size() > settings.hash_max_listpack_entries) return RefillHash(*hash, reader, settings);
   if (settings.sanitize && HasFieldTwice(*hash)) return MalformedHash(reader, kFieldTwice);
   return hash.release();

@@ -45,7 +45,7 @@ std::string Get(const Hash& hash, std::string_view field, const FieldClock& cloc
 std::string SerialisedHash(const Hash& hash) {
   std::string out;
   RdbWriter writer(&out);
-  hash.type->Serialise(hash, writer);
+  hash.type()->Serialise(hash, writer);
   return out;
 }
 
@@ -71,13 +71,38 @@ TEST(HashTest, AListpackEndsAtItsNumberAndLength) {
 
   Hash other;
   other.Put("f", std::string(64, 'x'), {}, kClock, {});
-  EXPECT_FALSE(other.is_table());
+  EXPECT_EQ(other.encoding(), Encoding::kListpack);
   other.Put("f", std::string(65, 'x'), {}, kClock, {});
-  EXPECT_TRUE(other.is_table());
+  EXPECT_EQ(other.encoding(), Encoding::kHashtable);
   EXPECT_EQ(other.size(), 1u);
   Hash expected;
   expected.Expect(513, {});
   EXPECT_TRUE(expected.is_table());
+}
+
+TEST(HashTest, ALongValueChangesTheEncodingAndThePayloadButNotTheLayout) {
+  Hash hash;
+  hash.Put("id", "1", {}, kClock, {});
+  hash.Put("text", std::string(200, 'x'), {}, kClock, {});
+  EXPECT_FALSE(hash.is_table());
+  EXPECT_EQ(hash.MemoryUsage(), 224U);
+  hash.Put("text", "short", {}, kClock, {});
+  EXPECT_EQ(hash.encoding(), Encoding::kHashtable);
+  EXPECT_EQ(HashPtr(hash.Copy())->encoding(), Encoding::kHashtable);
+  EXPECT_EQ(hash.type()->RdbTypeOf(hash), RdbType::kHash);
+  EXPECT_EQ(SerialisedHash(hash), "\2\2id\xc0\1\4text\5short");
+}
+
+TEST(HashTest, APackWithALongValueEndsAtItsBytesAndFields) {
+  Hash large;
+  large.Put("text", std::string(4096, 'x'), {}, kClock, {});
+  EXPECT_TRUE(large.is_table());
+  Hash many;
+  many.Put("text", std::string(65, 'x'), {}, kClock, {});
+  for (int i = 1; i < 128; ++i) many.Put(std::to_string(i), "v", {}, kClock, {});
+  EXPECT_FALSE(many.is_table());
+  many.Put("one more", "v", {}, kClock, {});
+  EXPECT_TRUE(many.is_table());
 }
 
 TEST(HashTest, ValuesThatLookLikeFieldsAreNoFields) {
@@ -85,7 +110,7 @@ TEST(HashTest, ValuesThatLookLikeFieldsAreNoFields) {
   hash.Put("a", "b", {}, kClock, {});
   hash.Put("c", "a", {}, kClock, {});
   EXPECT_EQ(Get(hash, "b"), "(none)");
-  EXPECT_TRUE(hash.Remove("a", kClock));
+  EXPECT_TRUE(hash.Remove("a", kClock, {}));
   EXPECT_EQ(Get(hash, "c"), "a");
   EXPECT_EQ(Get(hash, "a"), "(none)");
 }
@@ -105,7 +130,7 @@ TEST(HashTest, AnExpiryMakesATable) {
   EXPECT_EQ(Get(hash, "f", {.now = kNow + 11, .hide_expired = false}), "v");
   EXPECT_EQ(hash.size(), 2u);
   EXPECT_EQ(hash.CountVisible(later), 1u);
-  EXPECT_FALSE(hash.Remove("f", later));
+  EXPECT_FALSE(hash.Remove("f", later, {}));
   // As if it were new.
   EXPECT_TRUE(hash.Put("f", "x", {.keep_expiry = true}, later, {}));
   EXPECT_EQ(hash.expiring(), 0u);
@@ -136,7 +161,7 @@ void Change(std::mt19937_64& random, const TypeSettings& settings, bool expiries
   const std::string field = RandomFieldText(random);
   const uint64_t kind = random() % 10;
   if (kind < 3) {
-    ASSERT_EQ(hash.Remove(field, kClock), model.erase(field) > 0);
+    ASSERT_EQ(hash.Remove(field, kClock, settings), model.erase(field) > 0);
   } else if (kind == 3 && expiries && model.contains(field)) {
     const UnixMillis expiry = random() % 3 == 0 ? kNoExpiry : kNow + random() % 100'000'000;
     hash.SetExpiry(field, expiry, kClock, settings);
@@ -173,7 +198,7 @@ TEST(HashTest, AgreesWithStdMapInEveryForm) {
     copy->CheckInvariants();
     ASSERT_EQ(Contents(*copy), model);
     const absl::StatusOr<Object*> loaded =
-        LoadedHash(hash.type->RdbTypeOf(hash), SerialisedHash(hash), settings);
+        LoadedHash(hash.type()->RdbTypeOf(hash), SerialisedHash(hash), settings);
     ASSERT_TRUE(loaded.ok()) << loaded.status();
     const HashPtr again(static_cast<Hash*>(*loaded));
     again->CheckInvariants();
@@ -264,7 +289,7 @@ TEST(HashTest, ExpiriesAreWrittenAsRedisReadsThem) {
   std::string bytes;
   RdbWriter writer(&bytes);
   writer.set_for_redis(true);
-  hash.type->Serialise(hash, writer);
+  hash.type()->Serialise(hash, writer);
   const absl::StatusOr<Object*> loaded = LoadedHash(RdbType::kHashExpiries, bytes);
   ASSERT_TRUE(loaded.ok()) << loaded.status();
   const std::unique_ptr<Hash> same(static_cast<Hash*>(*loaded));

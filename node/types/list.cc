@@ -1,446 +1,306 @@
 #include "node/types/list.h"
 
 #include <algorithm>
-#include <span>
 #include <utility>
 
+#include "absl/container/inlined_vector.h"
 #include "slots/base/check.h"
 
 namespace slotmesh::node {
 namespace {
 
-// What list-max-listpack-size means: a positive number is elements (and no more bytes than
-// kSafetyBytes), a negative one stands for bytes.
-constexpr size_t kSafetyBytes = 8192;
-constexpr size_t kByteLimits[] = {4096, 8192, 16384, 32768, 65536};
-constexpr size_t kCountMax = 65534;
+// What an integer takes in a listpack at most.
+constexpr size_t kListpackIntegerBytesMax = 10;
 
-struct NodeLimit {
-  size_t bytes;
-  size_t count;
-
-  bool Exceeds(size_t of_bytes, size_t of_count) const {
-    return of_bytes > bytes || of_count > count;
+// Absent if an element is no integer, or if the listpack takes less room.
+std::optional<PackedRows<1>> AsPackedIntegers(const ListpackView& elements) {
+  if (elements.count() > List::kIntegersMax) return std::nullopt;
+  PackedRows<1>::Rows rows;
+  for (ListpackPos at = elements.First(); at != nullptr; at = elements.Next(at)) {
+    const ListpackValue element = ListpackView::Get(at);
+    if (!element.is_integer()) return std::nullopt;
+    rows.push_back({static_cast<uint64_t>(element.integer)});
   }
-};
-
-NodeLimit LimitOf(const TypeSettings& settings) {
-  const int64_t fill = settings.list_max_listpack_size;
-  if (fill >= 0)
-    return {kSafetyBytes, static_cast<size_t>(std::clamp<int64_t>(fill, 1, kCountMax))};
-  const size_t level = static_cast<size_t>(-(fill + 1));
-  return {kByteLimits[std::min(level, std::size(kByteLimits) - 1)], kCountMax};
-}
-
-bool Fits(const ListNode& node, const ListpackItem& item, const NodeLimit& limit) {
-  return !limit.Exceeds(node.bytes() + item.EncodedSize(), node.count() + size_t{1});
-}
-
-// A buffer that has just grown is over half full, so a trim copies less than was removed.
-void TrimIfSparse(ListNode& node) {
-  constexpr size_t kSpareBytes = 128;
-  if (node.allocated() > node.bytes() * 5 / 2 + kSpareBytes) node.Trim();
+  PackedRows<1> integers(rows);
+  if (integers.size() * integers.row_bytes() > elements.size_bytes()) return std::nullopt;
+  return integers;
 }
 
 }  // namespace
 
-// Adds the change of a node's allocation to the list's count at the end of the full expression.
-class List::NodeChange {
- public:
-  NodeChange(List& list, ListNode& node) : list_(list), node_(node), before_(node.allocated()) {}
-  ~NodeChange() { list_.buffer_bytes_ += node_.allocated() - before_; }
-  NodeChange(const NodeChange&) = delete;
-  NodeChange& operator=(const NodeChange&) = delete;
-
-  ListNode* operator->() const { return &node_; }
-  ListNode& operator*() const { return node_; }
-
- private:
-  List& list_;
-  ListNode& node_;
-  size_t before_;
-};
-
-List::NodeChange List::Change(ListNode* node) { return {*this, *node}; }
-
-size_t List::MemoryUsage() const {
-  return sizeof(List) + buffer_bytes_ + (nodes_ - (first_used_ ? 1 : 0)) * sizeof(ListNode);
-}
-
-List::~List() {
-  while (head_ != nullptr) Unlink(head_);
-}
-
-ListNode* List::NewNode(ListNode* after) {
-  ListNode* node = std::exchange(first_used_, true) ? new ListNode : &first_;
-  node->previous = after;
-  node->next = after == nullptr ? head_ : after->next;
-  (node->previous == nullptr ? head_ : node->previous->next) = node;
-  (node->next == nullptr ? tail_ : node->next->previous) = node;
-  ++nodes_;
-  return node;
-}
-
-void List::Unlink(ListNode* node) {
-  (node->previous == nullptr ? head_ : node->previous->next) = node->next;
-  (node->next == nullptr ? tail_ : node->next->previous) = node->previous;
-  --nodes_;
-  buffer_bytes_ -= node->allocated();
-  if (node == &first_) {
-    first_.Clear();
-    first_used_ = false;
-  } else {
-    delete node;
+void List::Release() {
+  switch (form()) {
+    case Form::kIntegers:
+      return Destroy<Integers>();
+    case Form::kListpack:
+      return Destroy<Listpack>();
+    case Form::kChain:
+      return delete chain();
   }
 }
 
-void List::Relink(ListNode* node) {
-  (node->previous == nullptr ? head_ : node->previous->next) = node;
-  (node->next == nullptr ? tail_ : node->next->previous) = node;
+ListpackView List::AsListpack(std::optional<Listpack>& scratch) const {
+  if (form() == Form::kListpack) return listpack();
+  absl::InlinedVector<ListpackItem, kIntegersMax> items;
+  for (uint64_t index = 0, end = size(); index < end; ++index)
+    items.emplace_back(IntegerAt(index).integer);
+  return scratch.emplace(items);
 }
 
-List* List::Relocate(MemoryMover& mover) {
-  return mover.Move(this, [](List& copy) {
-    if (copy.first_used_) copy.Relink(&copy.first_);
-  });
+void List::ConvertToListpack() {
+  std::optional<Listpack> elements;
+  AsListpack(elements);
+  Release();
+  Emplace<Listpack>(Form::kListpack, *std::move(elements));
 }
 
-bool List::RelocateSome(uint64_t* next, MemoryMover& mover) {
-  constexpr int kAtOnce = 32;
-  ListNode* node = head_;
-  for (uint64_t i = 0; i < *next && node != nullptr; ++i) node = node->next;
-  for (int i = 0; i < kAtOnce && node != nullptr; ++i, ++*next, node = node->next) {
-    if (node != &first_) {
-      node = mover.Move(node);
-      Relink(node);
-    }
-    node->Relocate(mover);
+void List::ConvertToChain() {
+  std::optional<Listpack> scratch;
+  auto* const chain = empty() ? new ListChain : new ListChain(AsListpack(scratch));
+  Release();
+  Hold(Form::kChain, chain);
+}
+
+void List::AssignSmall(const ListpackView& elements) {
+  // `elements` may lie in the present contents.
+  if (std::optional<Integers> integers = AsPackedIntegers(elements)) {
+    Release();
+    return Emplace<Integers>(Form::kIntegers, *std::move(integers));
   }
-  return node == nullptr || *next >= kRelocatedNodesMax;
+  Listpack copy(elements.raw());
+  Release();
+  Emplace<Listpack>(Form::kListpack, std::move(copy));
+}
+
+List::Form List::MakeRoomFor(const ListpackItem& item) {
+  if (form() == Form::kIntegers && (!item.is_integer() || size() == kIntegersMax))
+    ConvertToListpack();
+  if (form() == Form::kListpack && listpack().size_bytes() + item.EncodedSize() > kSmallBytesMax)
+    ConvertToChain();
+  return form();
+}
+
+void List::InsertInteger(uint64_t index, int64_t integer) {
+  const size_t old_row_bytes = integers()->row_bytes();
+  Write<Integers>()->Insert(static_cast<uint32_t>(index), {static_cast<uint64_t>(integer)});
+  // All rows are as wide as the widest. Only a wider row or a narrow element favours a listpack.
+  const size_t row_bytes = integers()->row_bytes();
+  if (row_bytes == old_row_bytes && ListpackItem(integer).EncodedSize() >= row_bytes) return;
+  size_t listpack_bytes = 0;
+  for (uint64_t i = 0; i < size(); ++i) listpack_bytes += ListpackItem(IntegerAt(i)).EncodedSize();
+  if (listpack_bytes < size() * row_bytes) ConvertToListpack();
+}
+
+size_t List::ListpackBytesMax() const {
+  if (form() == Form::kListpack) return listpack().size_bytes();
+  return kListpackEmptySize + size() * kListpackIntegerBytesMax;
 }
 
 void List::ExpectGrowth(size_t bytes, size_t elements, const TypeSettings& settings) {
-  if (chain_) return;
-  const size_t now = head_ == nullptr ? kListpackEmptySize : head_->bytes();
-  chain_ = LimitOf(settings).Exceeds(now + bytes, size_ + elements);
+  if (is_small()) {
+    if (elements <= kIntegersMax &&
+        ListChain::FitsOneNode(ListpackBytesMax() + bytes, size() + elements, settings)) {
+      return;
+    }
+    ConvertToChain();
+  }
+  mutable_chain().ExpectGrowth(bytes, elements, settings);
 }
 
 void List::SettleAfterShrinking(const TypeSettings& settings) {
-  if (head_ == nullptr) return;
-  TrimIfSparse(*Change(head_));
-  TrimIfSparse(*Change(tail_));
-  if (!chain_ || nodes_ != 1) return;
-  const NodeLimit limit = LimitOf(settings);
-  chain_ = head_->bytes() > limit.bytes / 2 || size_ > limit.count / 2;
-  if (!chain_) Change(head_)->Decompress();
+  if (is_small()) return;
+  mutable_chain().SettleAfterShrinking(settings);
+  // The distance to the limit keeps a queue from changing its form at each turn.
+  const ListNode* const head = chain()->head();
+  if (encoding() == Encoding::kListpack && head != nullptr && head->bytes() <= kSmallBytesMax / 4)
+    AssignSmall(head->view());
 }
 
-void List::SettleAfterLoading(const TypeSettings& settings) {
-  chain_ = nodes_ > 1 || (nodes_ == 1 && LimitOf(settings).Exceeds(head_->bytes(), size_));
+void List::PushToListpack(ListEnd end, std::span<const ListpackItem> items) {
+  if (form() == Form::kIntegers) {
+    if (empty()) return Emplace<Listpack>(Form::kListpack, items);
+    ConvertToListpack();
+  }
+  const ListpackView elements = listpack();
+  Write<Listpack>()->Splice(
+      end == ListEnd::kHead ? elements.bytes() + kListpackHeaderSize : elements.end(), 0, items);
 }
 
 void List::Push(ListEnd end, const ListpackItem& item, const TypeSettings& settings) {
-  const NodeLimit limit = LimitOf(settings);
-  const bool at_head = end == ListEnd::kHead;
-  ListNode* node = at_head ? head_ : tail_;
-  if (node == nullptr || (chain_ && !Fits(*node, item, limit))) {
-    ListNode* const before = node;
-    node = NewNode(at_head ? nullptr : tail_);
-    if (before != nullptr) Change(before)->Trim();
-    Recompress(nullptr, settings);
+  if (!is_small() || MakeRoomFor(item) == Form::kChain)
+    return mutable_chain().Push(end, item, settings);
+  if (form() == Form::kListpack) return PushToListpack(end, {&item, 1});
+  InsertInteger(end == ListEnd::kHead ? 0 : size(), item.integer());
+}
+
+void List::PushAll(ListEnd end, absl::Span<const std::string_view> elements,
+                   const TypeSettings& settings) {
+  size_t bytes = 0;
+  for (const std::string_view element : elements) bytes += element.size();
+  ExpectGrowth(bytes, elements.size(), settings);
+  // Texts go into a listpack together, which then moves only once.
+  const bool are_texts = form() == Form::kListpack || !AsInteger(elements[0]).has_value();
+  if (is_small() && are_texts &&
+      ListpackBytesMax() + bytes + elements.size() * kListpackOverheadMax <= kSmallBytesMax) {
+    absl::InlinedVector<ListpackItem, 16> items(elements.begin(), elements.end());
+    if (end == ListEnd::kHead) std::ranges::reverse(items);
+    return PushToListpack(end, items);
   }
-  if (at_head) {
-    Change(node)->PushFront(item, limit.bytes);
-  } else {
-    Change(node)->PushBack(item, limit.bytes);
-  }
-  ++size_;
+  for (const std::string_view element : elements) Push(end, element, settings);
 }
 
 ListpackValue List::Peek(ListEnd end) const {
-  // Nodes at the ends are never compressed.
-  return end == ListEnd::kHead ? ListpackView::Get(head_->view().First())
-                               : ListpackView::Get(tail_->view().Last());
+  if (form() == Form::kChain) return chain()->Peek(end);
+  const bool at_head = end == ListEnd::kHead;
+  if (form() == Form::kIntegers) return IntegerAt(at_head ? 0 : size() - 1);
+  return ListpackView::Get(at_head ? listpack().First() : listpack().Last());
 }
 
 void List::Drop(ListEnd end, const TypeSettings& settings) {
-  ListNode* const node = end == ListEnd::kHead ? head_ : tail_;
-  --size_;
-  if (node->count() == 1) {
-    Unlink(node);
-    Recompress(nullptr, settings);
-  } else if (end == ListEnd::kHead) {
-    Change(node)->DropFront();
-  } else {
-    Change(node)->DropBack();
-  }
-}
-
-List::Place List::Locate(uint64_t index) const {
-  CHECK_LT(index, size_);
-  if (index < size_ / 2) {
-    ListNode* node = head_;
-    for (; index >= node->count(); node = node->next) index -= node->count();
-    return {node, index};
-  }
-  uint64_t behind = size_ - 1 - index;
-  ListNode* node = tail_;
-  for (; behind >= node->count(); node = node->previous) behind -= node->count();
-  return {node, node->count() - 1 - behind};
+  if (form() == Form::kChain) return mutable_chain().Drop(end, settings);
+  const bool at_head = end == ListEnd::kHead;
+  if (form() == Form::kIntegers) return Erase(at_head ? 0 : size() - 1, 1, settings);
+  Write<Listpack>()->Erase(at_head ? listpack().First() : listpack().Last());
 }
 
 bool List::At(int64_t index, std::string& scratch, ListpackValue* value) const {
-  if (index < 0) index += static_cast<int64_t>(size_);
-  if (index < 0 || static_cast<uint64_t>(index) >= size_) return false;
-  const Place place = Locate(index);
-  const ListpackView view = place.node->View(scratch);
-  *value = ListpackView::Get(view.At(static_cast<int64_t>(place.index)));
+  if (form() == Form::kChain) return chain()->At(index, scratch, value);
+  if (index < 0) index += static_cast<int64_t>(size());
+  if (index < 0 || static_cast<uint64_t>(index) >= size()) return false;
+  *value = form() == Form::kIntegers ? IntegerAt(index) : ListpackView::Get(listpack().At(index));
   return true;
 }
 
 bool List::Set(int64_t index, const ListpackItem& item, const TypeSettings& settings) {
-  if (index < 0) index += static_cast<int64_t>(size_);
-  if (index < 0 || static_cast<uint64_t>(index) >= size_) return false;
-  const Place place = Locate(index);
-  const NodeLimit limit = LimitOf(settings);
-  ListNode* const node = place.node;
-  Change(node)->Decompress();
-  const ListpackPos at = node->view().At(static_cast<int64_t>(place.index));
-  const size_t after = node->bytes() - ListpackView::ElementSize(at) + item.EncodedSize();
-  if (!chain_ || node->count() == 1 || !limit.Exceeds(after, node->count())) {
-    Change(node)->Splice(at, 1, {&item, 1}, limit.bytes);
-    TrimIfSparse(*Change(node));
-    Recompress(node, settings);
-    return true;
+  if (index < 0) index += static_cast<int64_t>(size());
+  if (index < 0 || static_cast<uint64_t>(index) >= size()) return false;
+  switch (MakeRoomFor(item)) {
+    case Form::kIntegers:
+      Erase(index, 1, settings);
+      InsertInteger(index, item.integer());
+      return true;
+    case Form::kListpack:
+      Write<Listpack>()->Replace(listpack().At(index), item);
+      return true;
+    case Form::kChain:
+      break;
   }
-  // It goes into a node that has room.
-  Change(node)->Splice(at, 1, {}, limit.bytes);
-  --size_;
-  const ListpackPos behind = node->view().At(static_cast<int64_t>(place.index));
-  InsertAt(node, behind == nullptr ? node->view().end() : behind, item, settings);
-  return true;
-}
-
-void List::InsertAt(ListNode* node, ListpackPos at, const ListpackItem& item,
-                    const TypeSettings& settings) {
-  const NodeLimit limit = LimitOf(settings);
-  ++size_;
-  if (!chain_ || Fits(*node, item, limit)) {
-    Change(node)->Splice(at, 0, {&item, 1}, limit.bytes);
-    return Recompress(node, settings);
-  }
-  const bool at_begin = at == node->view().First();
-  const bool at_end = at == node->view().end();
-  ListNode* neighbour = at_begin ? node->previous : (at_end ? node->next : nullptr);
-  if (neighbour != nullptr && Fits(*neighbour, item, limit)) {
-    Change(neighbour)->Decompress();
-    at_begin ? Change(neighbour)->PushBack(item, limit.bytes)
-             : Change(neighbour)->PushFront(item, limit.bytes);
-    Recompress(neighbour, settings);
-    return Recompress(node, settings);
-  }
-  ListNode* rest = nullptr;
-  if (!at_begin && !at_end) {
-    rest = NewNode(node);
-    Change(node)->MoveTail(at, *Change(rest), limit.bytes);
-  }
-  // What stands before it may have room now.
-  ListNode* target = node;
-  if (at_begin || !Fits(*node, item, limit)) target = NewNode(at_begin ? node->previous : node);
-  Change(target)->PushBack(item, limit.bytes);
-  if (rest != nullptr) {
-    Change(node)->Trim();
-    Merge(rest, settings);
-  }
-  Merge(target, settings);
-}
-
-void List::Merge(ListNode* node, const TypeSettings& settings) {
-  const NodeLimit limit = LimitOf(settings);
-  const auto fit = [&](const ListNode* a, const ListNode* b) {
-    return a != nullptr && b != nullptr &&
-           !limit.Exceeds(a->bytes() + b->bytes() - kListpackEmptySize,
-                          size_t{a->count()} + b->count());
-  };
-  const auto join = [&](ListNode* into, ListNode* from) {
-    Change(into)->Decompress();
-    Change(from)->Decompress();
-    Change(from)->MoveTail(from->view().First(), *Change(into), limit.bytes);
-    Unlink(from);
-    return into;
-  };
-  if (fit(node, node->next)) node = join(node, node->next);
-  if (fit(node->previous, node)) node = join(node->previous, node);
-  Recompress(node, settings);
+  return mutable_chain().Set(index, item, settings);
 }
 
 bool List::Insert(const ListpackItem& pivot, bool before, const ListpackItem& item,
                   const TypeSettings& settings) {
-  std::string scratch;
-  for (ListNode* node = head_; node != nullptr; node = node->next) {
-    const ListpackView seen = node->View(scratch);
-    const ListpackPos found = seen.Find(pivot);
-    if (found == nullptr) continue;
-    const size_t offset = found - seen.bytes();
-    Change(node)->Decompress();
-    ListpackPos at = node->view().bytes() + offset;
-    if (!before) at += ListpackView::ElementSize(at);
-    InsertAt(node, at, item, settings);
-    return true;
+  if (MakeRoomFor(item) == Form::kChain)
+    return mutable_chain().Insert(pivot, before, item, settings);
+  if (form() == Form::kIntegers) {
+    const std::optional<uint32_t> index =
+        pivot.is_integer() ? integers()->Find(pivot.integer()) : std::nullopt;
+    if (index.has_value()) InsertInteger(before ? *index : *index + 1, item.integer());
+    return index.has_value();
   }
-  return false;
+  const ListpackPos at = listpack().Find(pivot);
+  if (at == nullptr) return false;
+  Write<Listpack>()->InsertBefore(before ? at : at + ListpackView::ElementSize(at), item);
+  return true;
 }
 
 void List::Erase(uint64_t first, uint64_t count, const TypeSettings& settings) {
+  if (form() == Form::kChain) return mutable_chain().Erase(first, count, settings);
   if (count == 0) return;
-  CHECK_LE(first + count, size_);
-  Place place = Locate(first);
-  size_ -= count;
-  ListNode* node = place.node;
-  ListNode* shorter = nullptr;
-  while (count > 0) {
-    ListNode* const next = node->next;
-    const uint64_t here = std::min<uint64_t>(count, node->count() - place.index);
-    if (here == node->count()) {
-      Unlink(node);
-    } else {
-      Change(node)->Decompress();
-      Change(node)->Splice(node->view().At(static_cast<int64_t>(place.index)),
-                           static_cast<uint32_t>(here), {}, LimitOf(settings).bytes);
-      shorter = node;
-    }
-    count -= here;
-    place.index = 0;
-    node = next;
-  }
-  if (shorter != nullptr && chain_) {
-    Change(shorter)->Trim();
-    Merge(shorter, settings);
-  } else {
-    Recompress(nullptr, settings);
-  }
+  CHECK_LE(first + count, size());
+  if (form() == Form::kIntegers)
+    return Write<Integers>()->Erase(static_cast<uint32_t>(first), static_cast<uint32_t>(count));
+  Write<Listpack>()->Erase(listpack().At(static_cast<int64_t>(first)),
+                           static_cast<uint32_t>(count));
 }
 
 uint64_t List::Remove(const ListpackItem& item, uint64_t max, ListEnd from,
                       const TypeSettings& settings) {
-  const bool backwards = from == ListEnd::kTail;
-  std::string scratch;
-  uint64_t removed = 0;
-  for (ListNode* node = backwards ? tail_ : head_; node != nullptr && removed < max;) {
-    ListNode* const following = backwards ? node->previous : node->next;
-    if (node->View(scratch).Find(item) != nullptr) {
-      Change(node)->Decompress();
-      const uint32_t before = node->count();
-      ListpackView view = node->view();
-      ListpackPos at = backwards ? view.Last() : view.First();
-      while (at != nullptr && removed < max) {
-        if (!item.Matches(ListpackView::Get(at))) {
-          at = backwards ? view.Previous(at) : view.Next(at);
-          continue;
-        }
-        // Taking out moves nothing that stands before it.
-        Change(node)->Splice(at, 1, {}, LimitOf(settings).bytes);
-        ++removed;
-        view = node->view();
-        if (backwards) {
-          at = view.Previous(at);
-        } else if (at == view.end()) {
-          at = nullptr;
-        }
-      }
-      size_ -= before - node->count();
-      if (node->count() == 0) {
-        Unlink(node);
-        Recompress(nullptr, settings);
-      } else {
-        TrimIfSparse(*Change(node));
-        Recompress(node, settings);
-      }
+  if (form() == Form::kChain) return mutable_chain().Remove(item, max, from, settings);
+  // The places of the matches: indexes of integers, or offsets in the listpack.
+  absl::InlinedVector<uint32_t, 16> places;
+  const bool is_limited = from == ListEnd::kHead;
+  const auto wants_more = [&] { return !is_limited || places.size() < max; };
+  if (form() == Form::kIntegers) {
+    for (uint32_t index = 0; index < size() && wants_more(); ++index) {
+      if (item.Matches(IntegerAt(index))) places.push_back(index);
     }
-    node = following;
+  } else {
+    const ListpackView elements = listpack();
+    for (ListpackPos at = elements.First(); wants_more() && (at = elements.Find(item, at));
+         at = elements.Next(at)) {
+      places.push_back(static_cast<uint32_t>(at - elements.bytes()));
+    }
+  }
+  // A removal does not change the places before it.
+  const uint64_t removed = std::min<uint64_t>(max, places.size());
+  for (uint64_t i = 0; i < removed; ++i) {
+    const uint32_t place = places[places.size() - 1 - i];
+    if (form() == Form::kIntegers) {
+      Write<Integers>()->Erase(place);
+    } else {
+      Write<Listpack>()->Erase(listpack().bytes() + place);
+    }
   }
   return removed;
 }
 
-bool List::IsInterior(const ListNode* node, int64_t depth) const {
-  const ListNode* forwards = node;
-  const ListNode* backwards = node;
-  for (; depth > 0; --depth) {
-    if (forwards == nullptr || backwards == nullptr) return false;
-    forwards = forwards->next;
-    backwards = backwards->previous;
-  }
-  return forwards != nullptr && backwards != nullptr;
-}
-
-void List::Recompress(ListNode* changed, const TypeSettings& settings) {
-  const int64_t depth = settings.list_compress_depth;
-  if (head_ == nullptr) return;
-  // The ends are read and written as they are, whatever the setting was when they were inside.
-  Change(head_)->Decompress();
-  Change(tail_)->Decompress();
-  if (depth <= 0 || !chain_) return;
-  ListNode* from_head = head_;
-  ListNode* from_tail = tail_;
-  for (int64_t i = 0; i < depth && from_head != nullptr; ++i) {
-    Change(from_head)->Decompress();
-    Change(from_tail)->Decompress();
-    from_head = from_head->next;
-    from_tail = from_tail->previous;
-  }
-  for (ListNode* node : {from_head, from_tail, changed}) {
-    if (node != nullptr && IsInterior(node, depth)) Change(node)->Compress();
-  }
-}
-
 void List::AppendNode(std::string_view listpack, const TypeSettings& settings) {
-  const ListpackView view(reinterpret_cast<const uint8_t*>(listpack.data()));
-  const uint32_t count = view.count();
-  if (count == 0) return;
-  chain_ = true;
-  if (count > 1 && LimitOf(settings).Exceeds(listpack.size(), count)) {
-    for (ListpackPos at = view.First(); at != nullptr; at = view.Next(at)) {
-      Push(ListEnd::kTail, ListpackView::Get(at), settings);
-    }
-    return;
+  const ListpackView elements(reinterpret_cast<const uint8_t*>(listpack.data()));
+  if (elements.empty()) return;
+  if (empty() && listpack.size() <= kSmallBytesMax &&
+      ListChain::FitsOneNode(listpack.size(), elements.count(), settings)) {
+    return AssignSmall(elements);
   }
-  Change(NewNode(tail_))->Assign(listpack, count);
-  size_ += count;
-  Recompress(nullptr, settings);
+  if (is_small()) ConvertToChain();
+  mutable_chain().AppendNode(listpack, settings);
+}
+
+void List::SettleAfterLoading(const TypeSettings& settings) {
+  if (!is_small()) mutable_chain().SettleAfterLoading(settings);
+}
+
+size_t List::MemoryUsage() const {
+  if (form() == Form::kIntegers) return integers()->MemoryUsage();
+  return is_small() ? Read<Listpack>()->MemoryUsage() : chain()->MemoryUsage();
 }
 
 List* List::Copy() const {
-  List* const copy = new List;
-  std::string scratch;
-  for (const ListNode* node = head_; node != nullptr; node = node->next) {
-    copy->Change(copy->NewNode(copy->tail_))->Assign(node->View(scratch).raw(), node->count());
-    if (node->compressed()) copy->Change(copy->tail_)->Compress();
+  auto* const copy = new List;
+  copy->Release();
+  switch (form()) {
+    case Form::kIntegers:
+      copy->Emplace<Integers>(form(), *integers());
+      break;
+    case Form::kListpack:
+      copy->Emplace<Listpack>(form(), listpack().raw());
+      break;
+    case Form::kChain:
+      copy->Hold(form(), chain()->Copy());
+      break;
   }
-  copy->size_ = size_;
-  copy->chain_ = chain_;
   return copy;
 }
 
-void List::CheckInvariants() const {
-  uint64_t elements = 0;
-  uint64_t buffer_bytes = 0;
-  uint32_t nodes = 0;
-  const ListNode* before = nullptr;
-  for (const ListNode* node = head_; node != nullptr; node = node->next) {
-    CHECK_EQ(node->previous, before);
-    CHECK_GT(node->count(), 0u);
-    node->CheckInvariants();
-    elements += node->count();
-    buffer_bytes += node->allocated();
-    ++nodes;
-    before = node;
+bool List::RelocateSome(uint64_t* next, MemoryMover& mover) {
+  switch (form()) {
+    case Form::kIntegers:
+      Write<Integers>()->Relocate(mover);
+      return true;
+    case Form::kListpack:
+      Write<Listpack>()->Relocate(mover);
+      return true;
+    case Form::kChain:
+      break;
   }
-  CHECK_EQ(tail_, before);
-  CHECK_EQ(elements, size_);
-  CHECK_EQ(buffer_bytes, buffer_bytes_);
-  CHECK_EQ(nodes, nodes_);
-  if (head_ != nullptr) CHECK(!head_->compressed() && !tail_->compressed());
-  if (!chain_) CHECK_LE(nodes_, 1u);
+  Hold(Form::kChain, mutable_chain().Relocate(mover));
+  return mutable_chain().RelocateSome(next, mover);
+}
+
+void List::CheckInvariants() const {
+  if (form() == Form::kChain) chain()->CheckInvariants();
+  if (form() == Form::kListpack) listpack().CheckInvariants();
+  if (form() == Form::kIntegers) CHECK_LE(size(), kIntegersMax);
 }
 
 }  // namespace slotmesh::node

@@ -80,7 +80,12 @@ void ListNode::MakeRoom(size_t bytes, bool at_front, size_t limit) {
   }
   const size_t needed = bytes_ + bytes;
   size_t capacity = needed;
-  if (needed > kExactMax) capacity = std::max(needed, std::min(needed + needed / 2, limit));
+  // An only node without room at its other end has lost no element there. It is no queue, and may
+  // be one of many lists of this size, so it grows by one size class.
+  const bool only_grows =
+      previous == nullptr && next == nullptr && (at_front ? spare - front_ : front_) == 0;
+  if (needed > kExactMax && !only_grows)
+    capacity = std::max(needed, std::min(needed + needed / 2, limit));
   capacity = RoundToSizeClass(capacity);
   Reallocate(capacity, at_front ? capacity - bytes_ : 0);
 }

@@ -2,8 +2,8 @@
 //
 // Elements come and go at either end in O(1) amortised: the listpack's header moves with its first
 // element, and a buffer that is full grows by half (at most to the list's node limit) on the side
-// where the room is needed. Nodes are linked; the List owns them. Engine thread only. Positions are
-// those of listpack.h, dead after any change. 48 bytes and the buffer.
+// where the room is needed. Nodes are linked; the ListChain owns them. Engine thread only.
+// Positions are those of listpack.h, dead after any change. 48 bytes and the buffer.
 #ifndef SLOTMESH_NODE_TYPES_LIST_NODE_H_
 #define SLOTMESH_NODE_TYPES_LIST_NODE_H_
 

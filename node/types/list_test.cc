@@ -133,6 +133,42 @@ TEST(ListTest, DamagedAndEmptyOnesAreRefused) {
   EXPECT_EQ(LoadedList(RdbType::kListZiplist, "\3abc"s, {}), nullptr);
 }
 
+TEST(ListTest, ASmallListTakesTheSmallerOfItsTwoLayouts) {
+  List ids;
+  List outlier;
+  outlier.Push(ListEnd::kTail, INT64_MAX, {});
+  for (int64_t i = 0; i < 50; ++i) {
+    ids.Push(ListEnd::kHead, 100'000'000 + i * 17'000'001, {});
+    outlier.Push(ListEnd::kHead, i, {});
+  }
+  EXPECT_EQ(ids.MemoryUsage(), 224U);
+  EXPECT_EQ(outlier.MemoryUsage(), 128U);
+  for (const List* list : {&ids, &outlier}) {
+    EXPECT_EQ(LoadedList(RdbType::kListQuicklist2, SerialisedList(*list), {})->MemoryUsage(),
+              list->MemoryUsage());
+  }
+}
+
+TEST(ListTest, ASmallListHasTheEncodingsAndPayloadsOfAChain) {
+  const TypeSettings settings{.list_max_listpack_size = -1};
+  List list;
+  ListChain chain;
+  for (int64_t i = 0; list.encoding() == Encoding::kListpack; ++i) {
+    const std::string id = std::to_string(100'000'000 + i);
+    list.PushAll(ListEnd::kTail, {id}, settings);
+    chain.ExpectGrowth(id.size(), 1, settings);
+    chain.Push(ListEnd::kTail, id, settings);
+    ASSERT_EQ(list.encoding(), chain.encoding());
+    std::optional<Listpack> scratch;
+    if (list.chain() == nullptr)
+      ASSERT_EQ(list.AsListpack(scratch).raw(), chain.head()->view().raw());
+  }
+  list.Erase(10, list.size() - 10, settings);
+  list.SettleAfterShrinking(settings);
+  EXPECT_EQ(list.chain(), nullptr);
+  EXPECT_EQ(Texts(list).back(), "100000009");
+}
+
 TEST(ListTest, InteriorNodesAreCompressed) {
   const TypeSettings settings{.list_max_listpack_size = 10, .list_compress_depth = 2};
   List list;
@@ -140,7 +176,7 @@ TEST(ListTest, InteriorNodesAreCompressed) {
   for (int i = 0; i < 100; ++i) list.Push(ListEnd::kTail, std::string(40, 'x'), settings);
   ASSERT_EQ(list.node_count(), 10u);
   int index = 0;
-  for (const ListNode* node = list.head(); node != nullptr; node = node->next, ++index) {
+  for (const ListNode* node = list.chain()->head(); node != nullptr; node = node->next, ++index) {
     EXPECT_EQ(node->compressed(), index >= 2 && index < 8) << index;
   }
   EXPECT_TRUE(list.Set(50, "changed", settings));
@@ -159,6 +195,8 @@ struct ListAndModel {
   TypeSettings settings;
   List list;
   std::deque<std::string> model;
+  // In a thousand elements. The others are ids.
+  uint64_t others = 1000;
 
   void Check() {
     list.CheckInvariants();
@@ -168,7 +206,9 @@ struct ListAndModel {
   }
 };
 
-std::string RandomElement(std::mt19937_64& random) {
+std::string RandomElement(std::mt19937_64& random, const ListAndModel& pair) {
+  if (random() % 1000 >= pair.others)
+    return std::to_string(100'000'000 + random() % 30 * 9'999'991);
   switch (random() % 6) {
     case 0:
       return std::to_string(random() % 50);
@@ -188,16 +228,16 @@ void PushOrPop(std::mt19937_64& random, ListAndModel& pair) {
     end == ListEnd::kHead ? pair.model.pop_front() : pair.model.pop_back();
     return pair.list.SettleAfterShrinking(pair.settings);
   }
-  for (uint64_t n = random() % 5; n > 0; --n) {
-    const std::string text = RandomElement(random);
-    pair.list.ExpectGrowth(text.size(), 1, pair.settings);
-    pair.list.Push(end, text, pair.settings);
+  std::vector<std::string> texts(1 + random() % 4);
+  for (std::string& text : texts) {
+    text = RandomElement(random, pair);
     end == ListEnd::kHead ? pair.model.push_front(text) : pair.model.push_back(text);
   }
+  pair.list.PushAll(end, std::vector<std::string_view>(texts.begin(), texts.end()), pair.settings);
 }
 
 void ChangeInside(std::mt19937_64& random, ListAndModel& pair) {
-  const std::string text = RandomElement(random);
+  const std::string text = RandomElement(random, pair);
   if (pair.model.empty()) return;
   const size_t index = random() % pair.model.size();
   pair.list.ExpectGrowth(text.size(), 1, pair.settings);
@@ -256,6 +296,7 @@ RC_GTEST_PROP(ListModelTest, BehavesLikeADequeOfStrings, (uint64_t seed)) {
   ListAndModel pair;
   pair.settings.list_max_listpack_size = std::array{-2, -1, 3, 8, 100}[random() % 5];
   pair.settings.list_compress_depth = static_cast<int64_t>(random() % 3);
+  pair.others = std::array{0, 10, 100, 1000}[random() % 4];
   for (int step = 0; step < 150; ++step) {
     switch (random() % 4) {
       case 0:

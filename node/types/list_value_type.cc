@@ -1,6 +1,7 @@
 // The list as the engine sees every value: freeing, measuring, writing, loading.
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -19,43 +20,33 @@ constexpr uint64_t kContainerPacked = 2;
 
 constexpr const char* kEmptyList = "an empty list";
 
-const List& AsList(const Object& object) { return static_cast<const List&>(object); }
-
-}  // namespace
-
-class ListValueType : public ValueType {
+class ListValueType final : public CompactTypeFor<List> {
  public:
-  ValueKind kind() const override { return ValueKind::kList; }
-  std::string_view name() const override { return "list"; }
-  Encoding EncodingOf(const Object& object) const override { return AsList(object).encoding(); }
-  void Free(Object* object) const override { delete static_cast<List*>(object); }
-  size_t FreeEffort(const Object& object) const override { return AsList(object).node_count(); }
-  Object* Copy(const Object& object) const override { return AsList(object).Copy(); }
+  Encoding EncodingOf(const Object& object) const override { return Of(object).encoding(); }
+  size_t FreeEffort(const Object& object) const override { return Of(object).node_count(); }
   Object* Relocate(Object* object, MemoryMover& mover, RelocationPlace* place,
                    const KeyPlace&) const override {
-    List* list = static_cast<List*>(object)->Relocate(mover);
-    place->done = list->RelocateSome(&place->next, mover);
-    return list;
+    place->done = static_cast<List*>(object)->RelocateSome(&place->next, mover);
+    return object;
   }
   RdbType RdbTypeOf(const Object&) const override { return RdbType::kListQuicklist2; }
 
-  size_t MemoryUsage(const Object& object, size_t) const override {
-    return AsList(object).MemoryUsage();
-  }
-
-  void Serialise(const Object& object, RdbWriter& writer) const override {
-    SerialPlace place;
-    (void)SerialisePart(object, &place, SIZE_MAX, writer);
-  }
-
   bool SerialisePart(const Object& object, SerialPlace* place, size_t bytes,
                      RdbWriter& writer) const override {
-    const List& list = AsList(object);
+    const List& list = Of(object);
+    if (list.chain() == nullptr) {
+      std::optional<Listpack> scratch;
+      writer.Length(list.node_count());
+      if (list.empty()) return true;
+      writer.Length(kContainerPacked);
+      writer.String(list.AsListpack(scratch).raw());
+      return true;
+    }
     const size_t begin = writer.size();
     const auto* node = static_cast<const ListNode*>(place->at);
     if (!std::exchange(place->begun, true)) {
       writer.Length(list.node_count());
-      node = list.head();
+      node = list.chain()->head();
     }
     std::string scratch;
     for (; node != nullptr && writer.size() - begin < bytes; node = node->next) {
@@ -67,7 +58,7 @@ class ListValueType : public ValueType {
   }
 
   void Digest(const Object& object, DigestSink& sink) const override {
-    const List& list = AsList(object);
+    const List& list = Of(object);
     ListpackText text;
     list.Walk(0, list.size(), /*backwards=*/false, [&](const ListpackValue& value) {
       sink.Ordered(value.Text(text));
@@ -77,7 +68,7 @@ class ListValueType : public ValueType {
 
   bool VisitElements(const Object& object,
                      absl::FunctionRef<void(std::string_view)> visit) const override {
-    const List& list = AsList(object);
+    const List& list = Of(object);
     ListpackText text;
     list.Walk(0, list.size(), /*backwards=*/false, [&](const ListpackValue& value) {
       visit(value.Text(text));
@@ -87,12 +78,7 @@ class ListValueType : public ValueType {
   }
 };
 
-const ValueType& ListType() {
-  static const ListValueType type;
-  return type;
-}
-
-namespace {
+const ListValueType kListType;
 
 bool AppendText(List& list, std::string_view text, RdbReader& reader,
                 const TypeSettings& settings) {
@@ -165,6 +151,8 @@ class NodesLoader final : public ValueLoader {
 };
 
 }  // namespace
+
+const ValueType& ListType() { return kListType; }
 
 std::unique_ptr<ValueLoader> NewListLoader(RdbType form, const TypeSettings& settings) {
   return std::make_unique<NodesLoader>(form, settings);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
-#include <new>
 #include <optional>
 #include <string>
 #include <utility>
@@ -11,101 +10,72 @@
 #include "absl/status/status.h"
 #include "node/codec/rdb_writer.h"
 #include "node/data/listpack_repeats.h"
-#include "node/data/size_class.h"
 #include "node/resp/numbers.h"
 #include "slots/base/check.h"
 
 namespace slotmesh::node {
 
-class SetType final : public ValueType {
+class SetValueType final : public CompactTypeFor<Set> {
  public:
-  explicit SetType(Set::Form form) : form_(form) {}
-  Set::Form form() const { return form_; }
-
-  ValueKind kind() const override { return ValueKind::kSet; }
-  std::string_view name() const override { return "set"; }
-  Encoding EncodingOf(const Object&) const override {
-    if (form_ == Set::Form::kIntset) return Encoding::kIntset;
-    return form_ == Set::Form::kListpack ? Encoding::kListpack : Encoding::kHashtable;
+  Encoding EncodingOf(const Object& object) const override {
+    if (Of(object).form() == Set::Form::kIntset) return Encoding::kIntset;
+    return Of(object).form() == Set::Form::kListpack ? Encoding::kListpack : Encoding::kHashtable;
   }
-  void Free(Object* object) const override { delete static_cast<Set*>(object); }
   size_t FreeEffort(const Object& object) const override {
-    return form_ == Set::Form::kTable ? static_cast<const Set&>(object).size() : 1;
-  }
-  size_t MemoryUsage(const Object& object, size_t) const override {
-    return static_cast<const Set&>(object).MemoryUsage();
-  }
-  Object* Copy(const Object& object) const override {
-    return static_cast<const Set&>(object).Copy();
-  }
-  void Prefetch(const Object& object) const override {
-    const Set& set = static_cast<const Set&>(object);
-    if (form_ == Set::Form::kListpack) return set.listpack_.Prefetch();
-    if (form_ == Set::Form::kTable) node::Prefetch(set.table_);
+    return Of(object).form() == Set::Form::kTable ? Of(object).table().Allocations() : 1;
   }
   // Listpacks of sets have a form of their own only from version 11 on; older readers know this
   // one.
-  RdbType RdbTypeOf(const Object&) const override {
-    return form_ == Set::Form::kIntset ? RdbType::kSetIntset : RdbType::kSet;
-  }
-  void Serialise(const Object& object, RdbWriter& writer) const override {
-    SerialPlace place;
-    (void)SerialisePart(object, &place, SIZE_MAX, writer);
+  RdbType RdbTypeOf(const Object& object) const override {
+    return Of(object).form() == Set::Form::kIntset ? RdbType::kSetIntset : RdbType::kSet;
   }
   bool SerialisePart(const Object& object, SerialPlace* place, size_t bytes,
                      RdbWriter& writer) const override {
-    const auto& set = static_cast<const Set&>(object);
-    if (form_ == Set::Form::kIntset) {
-      writer.String(set.intset_.raw());
+    const Set& set = Of(object);
+    if (set.form() == Set::Form::kIntset) {
+      writer.String(set.intset()->raw());
       return true;
     }
     const size_t begin = writer.size();
+    const auto write_text = [&](std::string_view member) { writer.String(member); };
     if (!std::exchange(place->begun, true)) writer.Length(set.size());
-    if (form_ == Set::Form::kListpack) {
-      set.ForEach([&](std::string_view member) { writer.String(member); });
+    if (set.form() == Set::Form::kListpack) {
+      set.ForEach(write_text);
       return true;
     }
-    constexpr uint32_t kAhead = 2;
-    const SetTable& members = *set.table_;
+    const LargeSet& members = set.table();
     while (place->next < members.bucket_count() && writer.size() - begin < bytes) {
-      const auto bucket = static_cast<uint32_t>(place->next++);
-      members.PrefetchElementsAt(bucket + kAhead);
-      members.VisitBucket(bucket,
-                          [&](SetTable::Position at) { writer.String(SetTable::At(at)->text()); });
+      members.VisitBucket(
+          place->next++, [&](int64_t member) { writer.IntegerString(member); }, write_text);
     }
     return place->next == members.bucket_count();
   }
   Object* Relocate(Object* object, MemoryMover& mover, RelocationPlace* place,
                    const KeyPlace&) const override {
-    Set* set = mover.Move(static_cast<Set*>(object));
+    auto& set = static_cast<Set&>(*object);
     place->done = true;
-    switch (form_) {
+    switch (set.form()) {
       case Set::Form::kIntset:
-        set->intset_.Relocate(mover);
+        set.Write<Intset>()->Relocate(mover);
         break;
       case Set::Form::kListpack:
-        set->listpack_.Relocate(mover);
+        set.Write<ElementPack>()->Relocate(mover);
         break;
       case Set::Form::kTable:
-        set->table_ =
-            mover.Move(set->table_, [&](SetTable& copy) { copy.OnMovedFrom(*set->table_); });
-        place->done = set->table_->RelocateSome(&place->next, mover);
+        set.Hold(Set::Form::kTable, set.table().Relocate(mover));
+        place->done = set.table().RelocateSome(&place->next, &place->further, mover);
         break;
     }
-    return set;
+    return object;
   }
   void Digest(const Object& object, DigestSink& sink) const override {
-    static_cast<const Set&>(object).ForEach(
-        [&](std::string_view member) { sink.Unordered({member}); });
+    Of(object).ForEach([&](std::string_view member) { sink.Unordered({member}); });
   }
   bool VisitElements(const Object& object,
                      absl::FunctionRef<void(std::string_view)> visit) const override {
-    static_cast<const Set&>(object).ForEach(visit);
+    Of(object).ForEach(visit);
     return true;
   }
-
- private:
-  const Set::Form form_;
 };
 
 namespace {
@@ -113,9 +83,7 @@ namespace {
 // Larger intsets are not made, whatever the settings say.
 constexpr uint64_t kIntsetEntriesMax = uint64_t{1} << 30;
 
-const SetType kIntsetType(Set::Form::kIntset);
-const SetType kListpackType(Set::Form::kListpack);
-const SetType kTableSetType(Set::Form::kTable);
+const SetValueType kSetType;
 
 uint64_t IntsetMax(const TypeSettings& settings) {
   return std::min(settings.set_max_intset_entries, kIntsetEntriesMax);
@@ -123,21 +91,18 @@ uint64_t IntsetMax(const TypeSettings& settings) {
 
 }  // namespace
 
-const ValueType& SetTypeOf(Set::Form form) {
-  if (form == Set::Form::kIntset) return kIntsetType;
-  return form == Set::Form::kListpack ? kListpackType : kTableSetType;
-}
+const ValueType& SetType() { return kSetType; }
 
-Set::Set(Form form, const TypeSettings& settings) : Object(SetTypeOf(form)) {
+Set::Set(Form form, const TypeSettings& settings) : CompactObject(kKind) {
   switch (form) {
     case Form::kIntset:
-      new (&intset_) Intset();
+      Emplace<Intset>(form);
       break;
     case Form::kListpack:
-      new (&listpack_) Listpack();
+      Emplace<ElementPack>(form);
       break;
     case Form::kTable:
-      table_ = new SetTable(settings.hash_seed);
+      Hold(form, new LargeSet(settings.hash_seed));
       break;
   }
 }
@@ -157,60 +122,51 @@ Set* Set::NewFor(std::string_view first, uint64_t expected, const TypeSettings& 
 Set* Set::FromIntegers(std::span<const int64_t> integers, const TypeSettings& settings) {
   if (integers.size() <= IntsetMax(settings)) {
     auto* set = new Set(Form::kIntset, settings);
-    set->intset_ = Intset::Of(integers);
+    *set->Write<Intset>() = Intset::Of(integers);
     return set;
   }
   auto* set = new Set(Form::kTable, settings);
   set->Reserve(integers.size());
-  char digits[kInt64TextMax];
-  for (const int64_t integer : integers) {
-    const std::string_view text(digits, FormatInt64(integer, digits));
-    set->table_->Add(HashBytes(text, settings.hash_seed), text);
-  }
+  for (const int64_t integer : integers) set->table().Add(integer);
   return set;
 }
 
 void Set::Release() {
   switch (form()) {
     case Form::kIntset:
-      intset_.~Intset();
+      Destroy<Intset>();
       break;
     case Form::kListpack:
-      listpack_.~Listpack();
+      Destroy<ElementPack>();
       break;
     case Form::kTable:
-      while (!table_->Drain(64, &SetMember::Free)) continue;
-      delete table_;
+      delete &table();
       break;
   }
 }
-
-Set::Form Set::form() const { return static_cast<const SetType*>(type)->form(); }
 
 uint64_t Set::size() const {
   switch (form()) {
     case Form::kIntset:
-      return intset_.size();
+      return intset()->size();
     case Form::kListpack:
-      return listpack_.count();
+      return pack()->count();
     case Form::kTable:
       break;
   }
-  return table_->size();
+  return table().size();
 }
 
-bool Set::Contains(std::string_view member) const {
-  switch (form()) {
-    case Form::kIntset: {
-      const std::optional<int64_t> value = ParseInt64(member);
-      return value && intset_.Contains(*value);
-    }
-    case Form::kListpack:
-      return listpack_.Find(member) != nullptr;
-    case Form::kTable:
-      break;
-  }
-  return static_cast<bool>(table_->Find(HashBytes(member, table_->seed()), member));
+bool Set::SmallContains(std::string_view member) const {
+  if (form() == Form::kListpack) return pack()->Find(ElementPack::Element(member)).at != nullptr;
+  const std::optional<int64_t> value = ParseInt64(member);
+  return value && intset()->Contains(*value);
+}
+
+bool Set::Contains(int64_t member) const {
+  if (form() == Form::kTable) return table().Contains(member);
+  if (form() == Form::kIntset) return intset()->Contains(member);
+  return pack()->Find(ElementPack::Element(ListpackValue{nullptr, 0, member})).at != nullptr;
 }
 
 // --- Adding ---
@@ -220,102 +176,94 @@ bool Set::Add(std::string_view member, const TypeSettings& settings) {
     case Form::kIntset:
       return AddToIntset(member, settings);
     case Form::kListpack:
-      return AddToListpack(member, settings);
+      return AddToPack(member, settings);
     case Form::kTable:
       break;
   }
-  return AddToTable(member);
+  return table().Add(member);
 }
 
-bool Set::AddToTable(std::string_view member) {
-  const uint64_t hash = HashBytes(member, table_->seed());
-  if (table_->Find(hash, member)) return false;
-  table_->Add(hash, member);
-  return true;
+bool Set::Add(int64_t member, const TypeSettings& settings) {
+  if (form() == Form::kListpack) {
+    ListpackText scratch;
+    return AddToPack(IntegerText(member, scratch), settings);
+  }
+  if (form() == Form::kIntset) {
+    if (intset()->size() < IntsetMax(settings)) return Write<Intset>()->Add(member);
+    if (intset()->Contains(member)) return false;
+    ConvertToTable(settings.hash_seed);
+  }
+  return table().Add(member);
 }
 
 bool Set::AddToIntset(std::string_view member, const TypeSettings& settings) {
-  if (const std::optional<int64_t> value = ParseInt64(member)) {
-    if (intset_.size() < IntsetMax(settings)) return intset_.Add(*value);
-    if (intset_.Contains(*value)) return false;
-    ConvertToTable(settings.hash_seed);
-    return AddToTable(member);
-  }
+  if (const std::optional<int64_t> value = ParseInt64(member)) return Add(*value, settings);
   // The longest text of an integer is at one of the ends.
   size_t longest = 0;
-  if (intset_.size() > 0) {
+  if (intset()->size() > 0) {
     char text[kInt64TextMax];
-    longest = std::max(FormatInt64(intset_.Min(), text), FormatInt64(intset_.Max(), text));
+    longest = std::max(FormatInt64(intset()->Min(), text), FormatInt64(intset()->Max(), text));
   }
   const uint64_t value_max = settings.set_max_listpack_value;
-  if (intset_.size() < settings.set_max_listpack_entries && member.size() <= value_max &&
+  if (intset()->size() < settings.set_max_listpack_entries && member.size() <= value_max &&
       longest <= value_max) {
-    ConvertToListpack();
-    listpack_.Append(member);
+    ConvertToPack();
+    Write<ElementPack>()->Append(ElementPack::Element(member));
     return true;
   }
   ConvertToTable(settings.hash_seed);
-  return AddToTable(member);
+  return table().Add(member);
 }
 
-bool Set::AddToListpack(std::string_view member, const TypeSettings& settings) {
-  const ListpackItem item(member);
-  if (listpack_.Find(item) != nullptr) return false;
-  if (listpack_.count() < settings.set_max_listpack_entries &&
-      member.size() <= settings.set_max_listpack_value && listpack_.CanGrow(item.EncodedSize())) {
-    listpack_.Append(item);
+bool Set::AddToPack(std::string_view member, const TypeSettings& settings) {
+  const ElementPack::Element element(member);
+  if (pack()->Find(element).at != nullptr) return false;
+  if (pack()->count() < settings.set_max_listpack_entries &&
+      member.size() <= settings.set_max_listpack_value &&
+      pack()->size_bytes() + member.size() < kListpackBytesMax) {
+    Write<ElementPack>()->Append(element);
     return true;
   }
   ConvertToTable(settings.hash_seed);
-  return AddToTable(member);
+  return table().Add(member);
 }
 
 bool Set::Remove(std::string_view member) {
   switch (form()) {
     case Form::kIntset: {
       const std::optional<int64_t> value = ParseInt64(member);
-      return value && intset_.Remove(*value);
+      return value && Write<Intset>()->Remove(*value);
     }
     case Form::kListpack: {
-      const ListpackPos at = listpack_.Find(member);
-      if (at != nullptr) listpack_.Erase(at);
+      const ElementPack::Position at = pack()->Find(ElementPack::Element(member)).at;
+      if (at != nullptr) Write<ElementPack>()->Splice(at, 1, {});
       return at != nullptr;
     }
     case Form::kTable:
       break;
   }
-  const uint64_t hash = HashBytes(member, table_->seed());
-  const SetTable::Position at = table_->Find(hash, member);
-  if (!at) return false;
-  table_->Remove(hash, at);
-  return true;
+  return table().Remove(member);
 }
 
 // --- Changing the form ---
 
-void Set::ConvertToListpack() {
-  Listpack listpack;
-  for (uint32_t i = 0; i < intset_.size(); ++i) listpack.Append(intset_.At(i));
+void Set::ConvertToPack() {
+  ElementPack::Builder members(size() * kListpackOverheadMax);
+  ForEach([&](std::string_view member) { members.Add(ElementPack::Element(member)); });
   Release();
-  new (&listpack_) Listpack(std::move(listpack));
-  type = &kListpackType;
+  Emplace<ElementPack>(Form::kListpack, members.Finish());
 }
 
 void Set::ConvertToTable(uint64_t seed) {
-  auto* table = new SetTable(seed);
+  auto* table = new LargeSet(seed);
   table->Reserve(size());
-  ForEach([&](std::string_view member) {
-    const uint64_t hash = HashBytes(member, seed);
-    // A payload that was not checked in depth may hold a member twice.
-    if (!table->Find(hash, member)) table->Add(hash, member);
+  // A payload that was not checked in depth may hold a member twice.
+  ForEachStoredUntil([&](auto member) {
+    table->Add(member);
+    return false;
   });
-  BecomeTable(table);
-}
-
-void Set::BecomeTable(SetTable* table) {
   Release();
-  table_ = table;
-  type = &kTableSetType;
+  Hold(Form::kTable, table);
 }
 
 void Set::NarrowToIntset(const TypeSettings& settings) {
@@ -328,47 +276,32 @@ void Set::NarrowToIntset(const TypeSettings& settings) {
   });
   if (has_others) return;
   Release();
-  new (&intset_) Intset(std::move(intset));
-  type = &kIntsetType;
+  Emplace<Intset>(Form::kIntset, std::move(intset));
 }
 
 // --- The whole ---
 
 std::string_view Set::Random(absl::BitGenRef random, ListpackText& scratch) const {
-  const auto below = [&](uint64_t n) {
-    return absl::uniform_int_distribution<uint64_t>(0, n - 1)(random);
-  };
-  switch (form()) {
-    case Form::kIntset: {
-      const auto index = static_cast<uint32_t>(below(intset_.size()));
-      return ListpackValue{nullptr, 0, intset_.At(index)}.Text(scratch);
-    }
-    case Form::kListpack: {
-      const auto index = static_cast<int64_t>(below(listpack_.count()));
-      return ListpackView::Get(listpack_.At(index)).Text(scratch);
-    }
-    case Form::kTable:
-      break;
-  }
-  return table_->Sample(below)->text();
+  if (form() == Form::kTable) return table().Random(random).Text(scratch);
+  const auto index =
+      static_cast<uint32_t>(absl::uniform_int_distribution<uint64_t>(0, size() - 1)(random));
+  if (form() == Form::kIntset) return IntegerText(intset()->At(index), scratch);
+  ElementPack::Position at = ElementPack::Skip(pack()->begin(), index);
+  return ElementPack::Read(at, scratch);
 }
 
 Set* Set::Copy() const {
-  const TypeSettings settings = {.hash_seed = form() == Form::kTable ? table_->seed() : 0};
-  auto* copy = new Set(form(), settings);
-  copy->Reserve(size());
+  auto* copy = new Set(Form::kIntset, {});
+  copy->Release();
   switch (form()) {
     case Form::kIntset:
-      copy->intset_ = Intset(intset_.raw());
+      copy->Emplace<Intset>(form(), intset()->raw());
       break;
     case Form::kListpack:
-      copy->listpack_ = Listpack(listpack_.raw());
+      copy->Emplace<ElementPack>(form(), *pack());
       break;
     case Form::kTable:
-      table_->ForEach([&](const SetMember& member) {
-        const std::string_view text = member.text();
-        copy->table_->Add(HashBytes(text, settings.hash_seed), text);
-      });
+      copy->Hold(form(), new LargeSet(table()));
       break;
   }
   return copy;
@@ -377,31 +310,27 @@ Set* Set::Copy() const {
 size_t Set::MemoryUsage() const {
   switch (form()) {
     case Form::kIntset:
-      return sizeof(Set) + intset_.MemoryUsage();
+      return intset()->MemoryUsage();
     case Form::kListpack:
-      return sizeof(Set) + listpack_.MemoryUsage();
+      return pack()->MemoryUsage();
     case Form::kTable:
       break;
   }
-  return sizeof(Set) + sizeof(SetTable) + table_->MemoryUsage() + table_->member_bytes;
+  return table().MemoryUsage();
 }
 
 void Set::CheckInvariants() const {
   switch (form()) {
     case Form::kIntset:
-      return intset_.CheckInvariants();
+      return intset()->CheckInvariants();
     case Form::kListpack: {
-      listpack_.CheckInvariants();
+      pack()->CheckInvariants();
       absl::flat_hash_set<std::string> seen;
       ForEach([&](std::string_view member) { CHECK(seen.emplace(member).second); });
       return;
     }
-    case Form::kTable: {
-      uint64_t member_bytes = 0;
-      table_->ForEach([&](const SetMember& member) { member_bytes += member.MemoryUsage(); });
-      CHECK_EQ(member_bytes, table_->member_bytes);
-      return table_->CheckInvariants();
-    }
+    case Form::kTable:
+      return table().CheckInvariants();
   }
 }
 
@@ -454,15 +383,13 @@ class MembersLoader final : public ValueLoader {
   std::string scratch_;
 };
 
-// Returns true if adding the members one by one would give this very listpack.
+// Returns true if adding the members one by one would give a pack, too.
 bool IsFinalListpack(const ListpackView& members, const TypeSettings& settings) {
   if (members.count() > settings.set_max_listpack_entries) return false;
   for (ListpackPos at = members.First(); at != nullptr; at = members.Next(at)) {
     const ListpackValue member = ListpackView::Get(at);
     if (member.is_integer() || member.length > settings.set_max_listpack_value) return false;
-    const std::string_view text(member.text, member.length);
-    if (ParseInt64(text) || ListpackItem(text).EncodedSize() != ListpackView::ElementSize(at))
-      return false;
+    if (AsInteger({member.text, member.length})) return false;
   }
   return true;
 }
@@ -513,10 +440,14 @@ absl::StatusOr<Object*> LoadSet(RdbType form, RdbReader& reader, const TypeSetti
 Set* Set::FromBytes(Form form, std::string_view valid_bytes, const TypeSettings& settings) {
   auto* set = new Set(form, settings);
   if (form == Form::kIntset) {
-    set->intset_ = Intset(valid_bytes);
-  } else {
-    set->listpack_ = Listpack(valid_bytes);
+    *set->Write<Intset>() = Intset(valid_bytes);
+    return set;
   }
+  const ListpackView listpack(reinterpret_cast<const uint8_t*>(valid_bytes.data()));
+  ElementPack::Builder members(valid_bytes.size());
+  for (ListpackPos at = listpack.bytes() + kListpackHeaderSize; at != listpack.end();)
+    at = members.AddFromListpack(at);
+  *set->Write<ElementPack>() = members.Finish();
   return set;
 }
 

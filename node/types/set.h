@@ -1,5 +1,5 @@
 // Set: distinct byte strings in no order, in the smallest of three forms that holds them: an intset
-// (integers alone), a listpack, or a table with one allocation per member.
+// (integers alone), an ElementPack, which OBJECT ENCODING calls "listpack", or a LargeSet.
 //
 // A set goes from form to form as it grows, as set-max-intset-entries, set-max-listpack-entries and
 // set-max-listpack-value say, and never back. A member that is the canonical text of an int64 is
@@ -7,8 +7,7 @@
 //
 // Members are handed out as text; `scratch` holds it where a form keeps integers, so a text is
 // valid until the next change or the next use of the same scratch. Thread-compatible; owns all it
-// holds. 16 bytes, which form it is in says its ValueType. Cost: O(1) for a table, O(n) for the
-// small forms; 29 to 30 bytes per member of 14 bytes in a table.
+// holds. Cost: O(1) for a table, O(n) for the small forms.
 #ifndef SLOTMESH_NODE_TYPES_SET_H_
 #define SLOTMESH_NODE_TYPES_SET_H_
 
@@ -17,22 +16,27 @@
 #include <memory>
 #include <span>
 #include <string_view>
+#include <type_traits>
 
 #include "absl/container/flat_hash_set.h"
 #include "absl/random/bit_gen_ref.h"
 #include "absl/random/uniform_int_distribution.h"
 #include "absl/status/statusor.h"
 #include "node/codec/rdb_reader.h"
+#include "node/data/element_pack.h"
 #include "node/data/intset.h"
+#include "node/data/large_set.h"
 #include "node/data/listpack.h"
-#include "node/types/set_member.h"
+#include "node/types/compact_object.h"
 #include "node/types/type_settings.h"
 #include "node/types/value_loader.h"
 #include "node/types/value_type.h"
 
 namespace slotmesh::node {
 
-class Set : public Object {
+const ValueType& SetType();
+
+class Set : public CompactObject {
  public:
   static constexpr ValueKind kKind = ValueKind::kSet;
   enum class Form : uint8_t { kIntset, kListpack, kTable };
@@ -48,18 +52,22 @@ class Set : public Object {
   static Set* FromIntegers(std::span<const int64_t> integers, const TypeSettings& settings);
   ~Set();
 
-  Form form() const;
+  Form form() const { return static_cast<Form>(form_number()); }
   // REQUIRES: form() is kIntset.
-  const Intset& intset() const { return intset_; }
+  Reading<Intset> intset() const { return Read<Intset>(); }
   uint64_t size() const;
   bool empty() const { return size() == 0; }
-  bool Contains(std::string_view member) const;
+  bool Contains(std::string_view member) const {
+    return form() == Form::kTable ? table().Contains(member) : SmallContains(member);
+  }
+  bool Contains(int64_t member) const;
   // See HashTable::Reserve.
   void Reserve(uint64_t members) {
-    if (form() == Form::kTable) table_->Reserve(members);
+    if (form() == Form::kTable) table().Reserve(members);
   }
   // False if it was there.
   bool Add(std::string_view member, const TypeSettings& settings);
+  bool Add(int64_t member, const TypeSettings& settings);
   // False if it was not there.
   bool Remove(std::string_view member);
   // Integers alone become an intset, from whatever form, if their number allows that.
@@ -68,7 +76,19 @@ class Set : public Object {
   // Calls visit(std::string_view) for each member, until it returns true. Visits may not change the
   // set. True if it was stopped.
   template <typename Visit>
-  bool ForEachUntil(Visit&& visit) const;
+  bool ForEachUntil(Visit&& visit) const {
+    return ForEachStoredUntil([&]<typename Member>(Member member) {
+      if constexpr (std::is_same_v<Member, int64_t>) {
+        ListpackText scratch;
+        return visit(IntegerText(member, scratch));
+      } else {
+        return visit(member);
+      }
+    });
+  }
+  // The same, but it calls visit(int64_t) for a member of an intset or an IntegerTable.
+  template <typename Visit>
+  bool ForEachStoredUntil(Visit&& visit) const;
   template <typename Visit>
   void ForEach(Visit&& visit) const {
     ForEachUntil([&](std::string_view member) {
@@ -79,6 +99,10 @@ class Set : public Object {
   // One step of a scan, as HashTable::Scan; the small forms come in one step.
   template <typename Visit>
   uint64_t Scan(uint64_t cursor, Visit&& visit) const;
+  // True if the text that a visit gets for this member stays valid until the set changes.
+  bool StoresText(std::string_view member) const {
+    return form() == Form::kTable && !AsInteger(member).has_value();
+  }
   // A member, each equally likely. REQUIRES: not empty.
   std::string_view Random(absl::BitGenRef random, ListpackText& scratch) const;
   // `count` different members, each choice equally likely, in no particular order. REQUIRES: count
@@ -92,25 +116,17 @@ class Set : public Object {
   void CheckInvariants() const;
 
  private:
-  friend class SetType;
+  friend class SetValueType;
 
+  Reading<ElementPack> pack() const { return Read<ElementPack>(); }
+  LargeSet& table() const { return Held<LargeSet>(); }
+  bool SmallContains(std::string_view member) const;
   bool AddToIntset(std::string_view member, const TypeSettings& settings);
-  bool AddToListpack(std::string_view member, const TypeSettings& settings);
-  bool AddToTable(std::string_view member);
-  void ConvertToListpack();
+  bool AddToPack(std::string_view member, const TypeSettings& settings);
+  void ConvertToPack();
   void ConvertToTable(uint64_t seed);
-  void BecomeTable(SetTable* table);
   void Release();
-
-  union {
-    Intset intset_;
-    Listpack listpack_;
-    SetTable* table_;
-  };
 };
-
-// The types that sets have, one per form.
-const ValueType& SetTypeOf(Set::Form form);
 
 // A set out of a body in one of the forms kSet, kSetIntset, kSetListpack. See LoadValue.
 absl::StatusOr<Object*> LoadSet(RdbType form, RdbReader& reader, const TypeSettings& settings);
@@ -118,38 +134,33 @@ absl::StatusOr<Object*> LoadSet(RdbType form, RdbReader& reader, const TypeSetti
 std::unique_ptr<ValueLoader> NewSetLoader(const TypeSettings& settings);
 
 template <typename Visit>
-bool Set::ForEachUntil(Visit&& visit) const {
+bool Set::ForEachStoredUntil(Visit&& visit) const {
   ListpackText scratch;
   switch (form()) {
     case Form::kIntset:
-      for (uint32_t i = 0; i < intset_.size(); ++i) {
-        const ListpackValue value = {nullptr, 0, intset_.At(i)};
-        if (visit(value.Text(scratch))) return true;
+      for (uint32_t i = 0, size = intset()->size(); i < size; ++i) {
+        if (visit(intset()->At(i))) return true;
       }
       return false;
     case Form::kListpack:
-      for (ListpackPos at = listpack_.First(); at != nullptr; at = listpack_.Next(at)) {
-        if (visit(ListpackView::Get(at).Text(scratch))) return true;
+      for (ElementPack::Position at = pack()->begin(), end = pack()->end(); at != end;) {
+        if (visit(ElementPack::Read(at, scratch))) return true;
       }
       return false;
     case Form::kTable:
       break;
   }
-  constexpr uint32_t kAhead = 2;
+  const LargeSet& members = table();
   bool stop = false;
-  for (uint32_t i = 0; i < table_->bucket_count() && !stop; ++i) {
-    table_->PrefetchElementsAt(i + kAhead);
-    table_->VisitBucket(
-        i, [&](SetTable::Position at) { stop = stop || visit(SetTable::At(at)->text()); });
-  }
+  const auto step = [&](auto member) { stop = stop || visit(member); };
+  for (uint64_t i = 0, end = members.bucket_count(); i < end && !stop; ++i)
+    members.VisitBucket(i, step, step);
   return stop;
 }
 
 template <typename Visit>
 uint64_t Set::Scan(uint64_t cursor, Visit&& visit) const {
-  if (form() == Form::kTable) {
-    return table_->Scan(cursor, [&](const SetMember& member) { visit(member.text()); });
-  }
+  if (form() == Form::kTable) return table().Scan(cursor, visit);
   ForEach(visit);
   return 0;
 }
@@ -173,20 +184,12 @@ void Set::Sample(uint64_t count, absl::BitGenRef random, Visit&& visit) const {
     });
     return;
   }
-  if (form() == Form::kIntset) {
-    absl::flat_hash_set<uint32_t> ranks(count);
-    ListpackText scratch;
-    while (ranks.size() < count) {
-      const auto rank = static_cast<uint32_t>(below(intset_.size()));
-      if (ranks.insert(rank).second)
-        visit(ListpackValue{nullptr, 0, intset_.At(rank)}.Text(scratch));
-    }
-    return;
-  }
-  absl::flat_hash_set<const SetMember*> taken(count);
-  while (taken.size() < count) {
-    const SetMember* member = table_->Sample(below);
-    if (taken.insert(member).second) visit(member->text());
+  if (form() == Form::kTable) return table().Sample(count, random, visit);
+  absl::flat_hash_set<uint32_t> ranks(count);
+  ListpackText scratch;
+  while (ranks.size() < count) {
+    const auto rank = static_cast<uint32_t>(below(intset()->size()));
+    if (ranks.insert(rank).second) visit(IntegerText(intset()->At(rank), scratch));
   }
 }
 

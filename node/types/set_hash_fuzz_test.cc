@@ -25,12 +25,12 @@ absl::StatusOr<Object*> Load(RdbType form, std::string_view bytes, const TypeSet
 }
 
 void CheckAndFree(Object* object) {
-  if (object->type->kind() == ValueKind::kSet) {
+  if (object->type()->kind() == ValueKind::kSet) {
     static_cast<Set*>(object)->CheckInvariants();
   } else {
     static_cast<Hash*>(object)->CheckInvariants();
   }
-  object->type->Free(object);
+  object->type()->Free(object);
 }
 
 void TryForm(RdbType form, std::string_view bytes) {
@@ -43,8 +43,9 @@ void TryForm(RdbType form, std::string_view bytes) {
   if (!loaded.ok()) return;
   std::string body;
   RdbWriter writer(&body);
-  (*loaded)->type->Serialise(**loaded, writer);
-  const absl::StatusOr<Object*> again = Load((*loaded)->type->RdbTypeOf(**loaded), body, settings);
+  (*loaded)->type()->Serialise(**loaded, writer);
+  const absl::StatusOr<Object*> again =
+      Load((*loaded)->type()->RdbTypeOf(**loaded), body, settings);
   CHECK(again.ok());
   CheckAndFree(*again);
   CheckAndFree(*loaded);

@@ -30,7 +30,7 @@ std::set<std::string> SetMembers(const Set& set) {
 std::string SerialisedSet(const Set& set) {
   std::string out;
   RdbWriter writer(&out);
-  set.type->Serialise(set, writer);
+  set.type()->Serialise(set, writer);
   return out;
 }
 
@@ -112,7 +112,7 @@ TEST(SetTest, AgreesWithStdSetInEveryForm) {
     const SetPtr copy(set->Copy());
     ASSERT_EQ(SetMembers(*copy), model);
     if (model.empty()) continue;
-    const RdbType form = set->type->RdbTypeOf(*set);
+    const RdbType form = set->type()->RdbTypeOf(*set);
     const absl::StatusOr<Object*> loaded = LoadedSet(form, SerialisedSet(*set), settings);
     ASSERT_TRUE(loaded.ok()) << loaded.status();
     const SetPtr again(static_cast<Set*>(*loaded));

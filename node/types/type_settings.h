@@ -12,6 +12,7 @@ namespace slotmesh::node {
 
 class ExtensionType;
 class ModuleValues;
+class SharedNames;
 
 using ExtensionTypes = std::vector<const ExtensionType*>;
 
@@ -29,6 +30,7 @@ struct TypeSettings {
   int64_t stream_node_max_entries = 100;
   bool sanitize = false;   // Payloads from outside are checked in depth (sanitize-dump-payload).
   uint64_t hash_seed = 0;  // Of the tables within values.
+  SharedNames* shared_names = nullptr;    // Null: each hash has its own field names.
   ModuleValues* module_values = nullptr;  // Null: there are no modules.
   // The extension types that can be loaded now. Null: there are none.
   const ExtensionTypes* extension_types = nullptr;

@@ -2,7 +2,7 @@
 // (list, set, hash, zset, stream, each module type), shared by all its values; one Object per
 // value.
 //
-// An Object starts with a pointer to its ValueType, so that whoever holds an Object can free,
+// An Object starts with a word that names its ValueType, so that whoever holds an Object can free,
 // measure or write it without knowing what it is; nobody switches on types. A keyspace entry owns
 // its Object. Objects belong to the engine thread, except that ValueType::Free may run on a
 // background thread for an Object that no entry reaches any more: it must not touch anything
@@ -144,17 +144,33 @@ constexpr std::string_view EncodingName(Encoding encoding) {
 
 class ValueType;
 
-// Base of every value that an entry points to. Concrete types derive from it; ValueType::Free
-// destroys them.
-struct Object {
-  explicit Object(const ValueType& value_type) : type(&value_type) {}
+// The type of all lists, sets, sorted sets or hashes. REQUIRES: one of these kinds.
+const ValueType& CompactTypeOf(ValueKind kind);
+
+// Base of every value that an entry holds. Concrete types derive from it; ValueType::Free destroys
+// them.
+class Object {
+ public:
+  explicit Object(const ValueType& type) : word_(reinterpret_cast<uintptr_t>(&type)) {}
   Object(const Object&) = delete;
   Object& operator=(const Object&) = delete;
 
-  const ValueType* type;
+  const ValueType* type() const {
+    if (is_compact()) return &CompactTypeOf(static_cast<ValueKind>(word_ >> kKindShift));
+    return reinterpret_cast<const ValueType*>(word_);  // NOLINT(performance-no-int-to-ptr)
+  }
+  // True for a CompactObject (compact_object.h).
+  bool is_compact() const { return IsCompact(word_); }
+  // Tells the word of a CompactObject from an address.
+  static bool IsCompact(uintptr_t word) { return (word >> kKindShift) != 0; }
 
  protected:
+  static constexpr int kKindShift = 56;
+
+  explicit Object(uintptr_t word) : word_(word) {}
   ~Object() = default;
+
+  uintptr_t word_;
 };
 
 class RdbWriter;
@@ -209,8 +225,9 @@ class ValueType {
   virtual void Free(Object* object) const = 0;
   // About how many separate allocations Free releases: above a bound it is done in the background.
   virtual size_t FreeEffort(const Object& object) const = 0;
-  // Bytes allocated for the value (MEMORY USAGE). A type that keeps no count of them looks at
-  // `samples` elements and extrapolates; 0 means all. Whole databases ask after each write.
+  // Bytes allocated for the value (MEMORY USAGE), without a CompactObject's word. A type that keeps
+  // no count of them looks at `samples` elements and extrapolates; 0 means all. Whole databases ask
+  // after each write.
   virtual size_t MemoryUsage(const Object& object, size_t samples) const = 0;
   // A deep copy for COPY; null if the type cannot be copied.
   virtual Object* Copy(const Object& object) const = 0;

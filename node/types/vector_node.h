@@ -15,7 +15,7 @@
 
 #include "absl/types/span.h"
 #include "node/data/memory_mover.h"
-#include "node/types/set_member.h"
+#include "node/data/set_member.h"
 #include "node/types/vector_distance.h"
 
 namespace slotmesh::node {

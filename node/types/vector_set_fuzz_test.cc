@@ -26,7 +26,7 @@ std::unique_ptr<VectorSet> Load(std::string_view body) {
 std::string Serialised(const VectorSet& set) {
   std::string body;
   RdbWriter writer(&body);
-  set.type->Serialise(set, writer);
+  set.type()->Serialise(set, writer);
   return body;
 }
 

@@ -208,7 +208,7 @@ namespace {
 class VectorSetInOnePart final : public ValueLoader {
  public:
   ~VectorSetInOnePart() override {
-    if (set_ != nullptr) set_->type->Free(set_);
+    if (set_ != nullptr) set_->type()->Free(set_);
   }
 
   bool Add(RdbReader& part) override {

@@ -73,7 +73,7 @@ double Recall(const VectorSet& set, Vectors& vectors) {
 std::string SerialisedVectorSet(const VectorSet& set) {
   std::string bytes;
   RdbWriter writer(&bytes);
-  set.type->Serialise(set, writer);
+  set.type()->Serialise(set, writer);
   return bytes;
 }
 

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cmath>
 #include <string>
+#include <utility>
 
+#include "absl/container/inlined_vector.h"
 #include "node/resp/numbers.h"
 #include "slots/base/check.h"
 
@@ -51,55 +53,105 @@ bool IsBefore(double score, std::string_view name, double other_score, std::stri
   return score != other_score ? score < other_score : name < other;
 }
 
+// The bytes that a member and its score take in a listpack.
+size_t ListpackBytesOf(const IntegerScore& member) {
+  return ListpackItem(member.member).EncodedSize() + PackedScore(member.score).item().EncodedSize();
+}
+
+Listpack ListpackOf(const IntegerScores& members) {
+  // A few members at a time need no allocation for their items.
+  constexpr uint32_t kAtOnce = 64;
+  Listpack listpack;
+  for (uint32_t first = 0; first < members.size(); first += kAtOnce) {
+    std::optional<PackedScore> scores[kAtOnce];
+    absl::InlinedVector<ListpackItem, size_t{2} * kAtOnce> items;
+    for (uint32_t i = 0; i < kAtOnce && first + i < members.size(); ++i) {
+      const IntegerScore member = members.At(first + i);
+      items.emplace_back(member.member);
+      items.push_back(scores[i].emplace(member.score).item());
+    }
+    listpack.Splice(listpack.end(), 0, items);
+  }
+  return listpack;
+}
+
 }  // namespace
 
-Zset::Zset(const TypeSettings& settings, uint64_t members, size_t longest) : Object(ZsetType()) {
+Zset::Zset(const TypeSettings& settings, uint64_t members, size_t longest) : CompactObject(kKind) {
   if (members > settings.zset_max_listpack_entries || longest > settings.zset_max_listpack_value) {
-    form_ = std::make_unique<ScoreSet>(settings.hash_seed);
+    Hold(Form::kLarge, new LargeZset(settings.hash_seed));
+  } else {
+    Emplace<IntegerScores>(Form::kIntegers);
   }
 }
 
-Zset::Zset(Listpack members) : Object(ZsetType()), form_(std::move(members)) {}
+Zset::Zset(Listpack members) : CompactObject(kKind) {
+  Emplace<Listpack>(Form::kListpack, std::move(members));
+}
+
+Zset::Zset(IntegerScores members) : CompactObject(kKind) {
+  Emplace<IntegerScores>(Form::kIntegers, std::move(members));
+}
+
+void Zset::Release() {
+  switch (form()) {
+    case Form::kIntegers:
+      return Destroy<IntegerScores>();
+    case Form::kListpack:
+      return Destroy<Listpack>();
+    case Form::kLarge:
+      return delete &large();
+  }
+}
 
 std::string Zset::ScannedScore(double score) const {
   char text[kDoubleTextMax];
   return std::string(text, is_small() ? FormatDouble(score, text) : FormatDouble17(score, text));
 }
 
-uint64_t Zset::size() const { return is_small() ? small().count() / 2 : big().size(); }
+uint64_t Zset::size() const {
+  if (form() == Form::kIntegers) return integers()->size();
+  return is_small() ? listpack().count() / 2 : large().size();
+}
 
 Zset::Spot Zset::Find(std::string_view name) const {
   Spot spot;
-  spot.key_.name = name;
-  if (is_small()) {
-    spot.at_ = small().Find(ListpackItem(name), small().First(), 1);
-    spot.found_ = spot.at_ != nullptr;
-    if (spot.found_) spot.score_ = ScoreAt(small().Next(spot.at_));
-    return spot;
+  spot.name_ = name;
+  if (form() == Form::kLarge) {
+    large().Find(name, &spot.large_);
+  } else if (form() == Form::kListpack) {
+    spot.at_ = listpack().Find(ListpackItem(name), listpack().First(), 1);
+    if (spot.at_ != nullptr) spot.large_.score = ScoreAt(listpack().Next(spot.at_));
+  } else if (spot.large_.integer = AsInteger(name); spot.large_.integer.has_value()) {
+    const std::optional<uint32_t> rank = integers()->Find(*spot.large_.integer);
+    if (rank.has_value()) spot.large_.score = integers()->At(spot.rank_ = *rank).score;
   }
-  spot.key_ = big().KeyOf(name);
-  spot.member_ = big().Find(spot.key_);
-  spot.found_ = spot.member_ != nullptr;
-  if (spot.found_) spot.score_ = spot.member_->score;
   return spot;
 }
 
 void Zset::SetScore(const Spot& spot, double score) {
-  if (!is_small()) return big().SetScore(spot.member_, score);
-  const std::string name(spot.key_.name);  // It may be the listpack's.
-  small().Erase(spot.at_, 2);
-  InsertSmall(name, score);
+  if (form() == Form::kLarge) return large().Put(spot.large_, score);
+  if (form() == Form::kIntegers) {
+    Write<IntegerScores>()->Erase(spot.rank_);
+    return InsertInteger({*spot.large_.integer, score});
+  }
+  const std::string name(spot.name_);  // It may be the listpack's.
+  Write<Listpack>()->Erase(spot.at_, 2);
+  InsertIntoListpack(name, score);
 }
 
 void Zset::Insert(const Spot& spot, double score, const TypeSettings& settings) {
-  const std::string_view name = spot.key_.name;
-  if (!is_small()) return big().Insert(spot.key_, score);
-  if (small().count() / 2 + 1 > settings.zset_max_listpack_entries ||
-      name.size() > settings.zset_max_listpack_value || !HasRoomFor(small(), name)) {
-    Enlarge(settings.hash_seed);
-    return big().Insert(big().KeyOf(name), score);
+  const std::string_view name = spot.name_;
+  if (!is_small()) return large().Put(spot.large_, score);
+  if (size() < settings.zset_max_listpack_entries &&
+      name.size() <= settings.zset_max_listpack_value) {
+    if (spot.large_.integer.has_value() && size() < IntegerScores::kSizeMax)
+      return InsertInteger({*spot.large_.integer, score});
+    ConvertToListpack();
+    if (HasRoomFor(*Read<Listpack>(), name)) return InsertIntoListpack(name, score);
   }
-  InsertSmall(name, score);
+  Enlarge(settings.hash_seed);
+  large().Add(name, score);
 }
 
 void Zset::Put(std::string_view name, double score, const TypeSettings& settings) {
@@ -112,64 +164,99 @@ void Zset::Put(std::string_view name, double score, const TypeSettings& settings
 }
 
 void Zset::Append(std::string_view name, double score, const TypeSettings& settings) {
-  if (is_small() && !HasRoomFor(small(), name)) Enlarge(settings.hash_seed);
-  if (!is_small()) return big().Insert(big().KeyOf(name), score);
-  InsertBefore(small(), small().end(), name, score);
+  if (form() == Form::kIntegers) {
+    const std::optional<int64_t> integer = AsInteger(name);
+    if (integer.has_value() && size() < IntegerScores::kSizeMax)
+      return InsertInteger({*integer, score});
+    ConvertToListpack();
+  }
+  if (is_small() && !HasRoomFor(*Read<Listpack>(), name)) Enlarge(settings.hash_seed);
+  if (!is_small()) return large().Add(name, score);
+  InsertBefore(*Write<Listpack>(), listpack().end(), name, score);
 }
 
 bool Zset::Remove(std::string_view name) {
-  if (!is_small()) return big().Erase(big().KeyOf(name));
-  const ListpackPos at = small().Find(ListpackItem(name), small().First(), 1);
+  if (!is_small()) return large().Erase(name);
+  if (form() == Form::kIntegers) {
+    const Spot spot = Find(name);
+    if (spot.found()) Write<IntegerScores>()->Erase(spot.rank_);
+    return spot.found();
+  }
+  const ListpackPos at = listpack().Find(ListpackItem(name), listpack().First(), 1);
   if (at == nullptr) return false;
-  small().Erase(at, 2);
+  Write<Listpack>()->Erase(at, 2);
   return true;
 }
 
-void Zset::InsertSmall(std::string_view name, double score) {
+void Zset::InsertInteger(IntegerScore added) {
+  if (added.score == 0) added.score = 0;  // A listpack has no -0.
+  const size_t old_row_bytes = integers()->row_bytes();
+  Write<IntegerScores>()->Insert(added);
+  // All rows are as wide as the widest. Only a wider row or a narrow member favours a listpack.
+  const size_t row_bytes = integers()->row_bytes();
+  if (row_bytes == old_row_bytes && ListpackBytesOf(added) >= row_bytes) return;
+  size_t listpack_bytes = 0;
+  for (uint32_t i = 0; i < size(); ++i) listpack_bytes += ListpackBytesOf(integers()->At(i));
+  if (listpack_bytes < size() * row_bytes) ConvertToListpack();
+}
+
+void Zset::InsertIntoListpack(std::string_view name, double score) {
+  const ListpackView members = listpack();
   ListpackText scratch;
-  ListpackPos at = small().First();
+  ListpackPos at = members.First();
   while (at != nullptr) {
-    const ListpackPos score_at = small().Next(at);
+    const ListpackPos score_at = members.Next(at);
     const double other = ScoreAt(score_at);
     if (score < other) break;
     if (score == other && name < ListpackView::Get(at).Text(scratch)) break;
-    at = small().Next(score_at);
+    at = members.Next(score_at);
   }
-  InsertBefore(small(), at != nullptr ? at : small().end(), name, score);
+  InsertBefore(*Write<Listpack>(), at != nullptr ? at : members.end(), name, score);
+}
+
+// Does nothing to a listpack. REQUIRES: is_small().
+void Zset::ConvertToListpack() {
+  if (form() == Form::kListpack) return;
+  Listpack members = size() == 0 ? Listpack() : ListpackOf(*integers());
+  Release();
+  Emplace<Listpack>(Form::kListpack, std::move(members));
 }
 
 void Zset::Enlarge(uint64_t hash_seed) {
-  auto set = std::make_unique<ScoreSet>(hash_seed);
+  auto* const set = new LargeZset(hash_seed);
   Visit(All(), /*reverse=*/false,
-        [&](std::string_view member, double score) { set->Insert(set->KeyOf(member), score); });
-  form_ = std::move(set);
+        [&](std::string_view member, double score) { set->Add(member, score); });
+  Release();
+  Hold(Form::kLarge, set);
 }
 
 // --- Ranks. ---
 
-// How many members come first for which `before(member, score)`. The small form.
+// How many members come first for which `before(member, score)`. REQUIRES: a listpack.
 template <typename Before>
 uint64_t Zset::CountWhile(Before before) const {
   uint64_t count = 0;
-  for (ListpackPos at = small().First(); at != nullptr; ++count) {
-    const ListpackPos score_at = small().Next(at);
+  const ListpackView members = listpack();
+  for (ListpackPos at = members.First(); at != nullptr; ++count) {
+    const ListpackPos score_at = members.Next(at);
     if (!before(at, score_at)) break;
-    at = small().Next(score_at);
+    at = members.Next(score_at);
   }
   return count;
 }
 
 uint64_t Zset::Rank(const Spot& spot) const {
-  if (!is_small()) return big().tree().Rank(*spot.member_);
+  if (form() == Form::kLarge) return large().Rank(spot.large_);
+  if (form() == Form::kIntegers) return spot.rank_;
   return CountWhile([&](ListpackPos at, ListpackPos) { return at != spot.at_; });
 }
 
 uint64_t Zset::RankOfBound(double score, bool after) const {
-  if (!is_small()) return big().tree().ScoreBound(score, after).rank();
-  return CountWhile([&](ListpackPos, ListpackPos score_at) {
-    const double other = ScoreAt(score_at);
-    return after ? other <= score : other < score;
-  });
+  if (form() == Form::kLarge) return large().CountBelow(score, after);
+  const auto before = [&](double other) { return after ? other <= score : other < score; };
+  if (form() == Form::kIntegers)
+    return integers()->CountBefore([&](const IntegerScore& other) { return before(other.score); });
+  return CountWhile([&](ListpackPos, ListpackPos score_at) { return before(ScoreAt(score_at)); });
 }
 
 RankInterval Zset::Within(const ScoreRange& range) const {
@@ -196,13 +283,14 @@ uint64_t Zset::RankOfBound(const LexBound& bound, bool is_max) const {
   const auto before = [&](std::string_view name) {
     return equal_before ? name <= bound.name : name < bound.name;
   };
-  if (!is_small()) {
-    return big()
-        .tree()
-        .FirstNot([&](const ScoredMember& member) { return before(member.member()); })
-        .rank();
-  }
+  if (form() == Form::kLarge) return large().CountBefore(before);
   ListpackText scratch;
+  if (form() == Form::kIntegers) {
+    // With unequal scores, a binary search could end elsewhere than a listpack's walk does.
+    uint32_t rank = 0;
+    while (rank < size() && before(IntegerText(integers()->At(rank).member, scratch))) ++rank;
+    return rank;
+  }
   return CountWhile(
       [&](ListpackPos at, ListpackPos) { return before(ListpackView::Get(at).Text(scratch)); });
 }
@@ -215,79 +303,91 @@ RankInterval Zset::Within(const LexRange& range) const {
 void Zset::Visit(RankInterval interval, bool reverse, VisitMember visit) const {
   interval.end = std::min(interval.end, size());
   if (interval.empty()) return;
-  uint64_t left = interval.size();
-  if (is_small()) {
-    ListpackText scratch;
-    const uint64_t first = reverse ? interval.end - 1 : interval.begin;
-    ListpackPos at = small().At(static_cast<int64_t>(first * 2));
-    while (true) {
-      const ListpackPos score_at = small().Next(at);
-      visit(ListpackView::Get(at).Text(scratch), ScoreAt(score_at));
-      if (--left == 0) return;
-      at = reverse ? small().Previous(small().Previous(at)) : small().Next(score_at);
+  if (form() == Form::kLarge) return large().Visit(interval.begin, interval.end, reverse, visit);
+  ListpackText scratch;
+  if (form() == Form::kIntegers) {
+    for (uint64_t i = 0; i < interval.size(); ++i) {
+      const uint64_t rank = reverse ? interval.end - 1 - i : interval.begin + i;
+      const IntegerScore member = integers()->At(static_cast<uint32_t>(rank));
+      visit(IntegerText(member.member, scratch), member.score);
     }
+    return;
   }
-  const ScoreTree& tree = big().tree();
-  ScoreTree::Place place = tree.Select(reverse ? interval.end - 1 : interval.begin);
-  while (true) {
-    visit(place.get()->member(), place.get()->score);
+  const ListpackView members = listpack();
+  const uint64_t first = reverse ? interval.end - 1 : interval.begin;
+  ListpackPos at = members.At(static_cast<int64_t>(first * 2));
+  for (uint64_t left = interval.size();;) {
+    const ListpackPos score_at = members.Next(at);
+    visit(ListpackView::Get(at).Text(scratch), ScoreAt(score_at));
     if (--left == 0) return;
-    if (reverse) {
-      ScoreTree::Previous(&place);
-    } else {
-      ScoreTree::Next(&place);
-    }
+    at = reverse ? members.Previous(members.Previous(at)) : members.Next(score_at);
   }
 }
 
 void Zset::Remove(RankInterval interval, VisitMember visit) {
   interval.end = std::min(interval.end, size());
   if (interval.empty()) return;
-  if (is_small()) {
-    Visit(interval, /*reverse=*/false, visit);
-    small().Erase(small().At(static_cast<int64_t>(interval.begin * 2)),
-                  static_cast<uint32_t>(interval.size() * 2));
+  if (form() == Form::kLarge) {
+    for (uint64_t left = interval.size(); left > 0; --left) large().EraseAt(interval.begin, visit);
     return;
   }
-  for (uint64_t left = interval.size(); left > 0; --left) {
-    const ScoredMember* member = big().tree().Select(interval.begin).get();
-    visit(member->member(), member->score);
-    big().Erase(member);
-  }
+  Visit(interval, /*reverse=*/false, visit);
+  const auto begin = static_cast<uint32_t>(interval.begin);
+  const auto count = static_cast<uint32_t>(interval.size());
+  if (form() == Form::kIntegers) return Write<IntegerScores>()->Erase(begin, count);
+  Write<Listpack>()->Erase(listpack().At(int64_t{2} * begin), 2 * count);
 }
 
 uint64_t Zset::Scan(uint64_t cursor, VisitMember visit) const {
-  if (is_small()) {
-    Visit(All(), /*reverse=*/false, visit);
-    return 0;
-  }
-  return big().Scan(cursor,
-                    [&](const ScoredMember& member) { visit(member.member(), member.score); });
+  if (!is_small()) return large().Scan(cursor, visit);
+  Visit(All(), /*reverse=*/false, visit);
+  return 0;
 }
 
 // --- The whole. ---
 
-size_t Zset::Allocations() const { return is_small() ? 1 : big().Allocations(); }
+size_t Zset::Allocations() const { return is_small() ? 1 : large().Allocations(); }
 
 size_t Zset::MemoryUsage() const {
-  return sizeof(*this) + (is_small() ? small().MemoryUsage() : big().MemoryUsage());
+  if (form() == Form::kIntegers) return integers()->MemoryUsage();
+  return is_small() ? Read<Listpack>()->MemoryUsage() : large().MemoryUsage();
 }
 
 Zset* Zset::Copy() const {
-  if (is_small()) return new Zset(Listpack(small().raw()));
-  auto* copy = new Zset(Listpack());
-  copy->form_ = std::make_unique<ScoreSet>(big().hash_seed());
-  copy->Reserve(size());
-  Visit(All(), /*reverse=*/false, [&](std::string_view member, double score) {
-    copy->big().Insert(copy->big().KeyOf(member), score);
-  });
+  if (form() == Form::kListpack) return new Zset(Listpack(listpack().raw()));
+  if (form() == Form::kIntegers) return new Zset(*integers());
+  auto* copy = new Zset(IntegerScores());
+  copy->Release();
+  copy->Hold(Form::kLarge, new LargeZset(large()));
   return copy;
 }
 
+bool Zset::RelocateSome(RelocationPlace* place, MemoryMover& mover) {
+  switch (form()) {
+    case Form::kIntegers:
+      Write<IntegerScores>()->Relocate(mover);
+      return true;
+    case Form::kListpack:
+      Write<Listpack>()->Relocate(mover);
+      return true;
+    case Form::kLarge:
+      break;
+  }
+  Hold(Form::kLarge, large().Relocate(mover));
+  return large().RelocateSome(&place->next, &place->further, mover);
+}
+
+std::string_view Zset::AsListpack(std::optional<Listpack>& scratch) const {
+  return form() == Form::kListpack ? listpack().raw()
+                                   : scratch.emplace(ListpackOf(*integers())).raw();
+}
+
 void Zset::CheckInvariants() const {
-  if (!is_small()) return big().CheckInvariants();
-  small().CheckInvariants();
-  CHECK_EQ(small().count() % 2, 0u);
+  if (form() == Form::kLarge) return large().CheckInvariants();
+  if (form() == Form::kListpack) {
+    listpack().CheckInvariants();
+    CHECK_EQ(listpack().count() % 2, 0u);
+  }
   std::optional<std::string> previous;
   double previous_score = 0;
   Visit(All(), /*reverse=*/false, [&](std::string_view member, double score) {

@@ -1,9 +1,10 @@
 // Zset: the value of a sorted set: members with scores, in order of (score, member).
 //
-// Two forms: up to zset-max-listpack-entries members of at most zset-max-listpack-value bytes stand
-// in a listpack (member, score, member, score... in order, byte for byte as Redis keeps it), more
-// in a ScoreSet, which reports itself as "skiplist". A value changes to the bigger form when it
-// grows and never back.
+// A small set has up to zset-max-listpack-entries members of at most zset-max-listpack-value bytes.
+// It reports itself as "listpack", and files hold it as one (member, score, member, score... in
+// order). In memory it is such a listpack too, or IntegerScores while its members are integers and
+// those take less room. A larger set is a LargeZset, which reports itself as "skiplist". A value
+// changes from form to form in this order, and never back.
 //
 // Every range is an interval of ranks: by score or by name it is found first (Within), then visited
 // or removed. Engine thread only. Owns its members; a Spot and all views are valid until the next
@@ -18,14 +19,15 @@
 #include <memory>
 #include <optional>
 #include <string_view>
-#include <variant>
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/statusor.h"
 #include "node/codec/rdb_format.h"
 #include "node/codec/rdb_reader.h"
+#include "node/data/integer_scores.h"
+#include "node/data/large_zset.h"
 #include "node/data/listpack.h"
-#include "node/data/score_set.h"
+#include "node/types/compact_object.h"
 #include "node/types/type_settings.h"
 #include "node/types/value_loader.h"
 #include "node/types/value_type.h"
@@ -60,7 +62,7 @@ struct RankInterval {
   bool empty() const { return size() == 0; }
 };
 
-class Zset final : public Object {
+class Zset final : public CompactObject {
  public:
   static constexpr ValueKind kKind = ValueKind::kZset;
   using VisitMember = absl::FunctionRef<void(std::string_view member, double score)>;
@@ -68,33 +70,29 @@ class Zset final : public Object {
   // A member that was looked for.
   class Spot {
    public:
-    bool found() const { return found_; }
+    bool found() const { return large_.score.has_value(); }
     // REQUIRES: found().
-    double score() const { return score_; }
+    double score() const { return *large_.score; }
 
    private:
     friend class Zset;
-    bool found_ = false;
-    double score_ = 0;
-    ScoreSet::Key key_;
-    const ScoredMember* member_ = nullptr;
+    std::string_view name_;
+    LargeZset::Spot large_;  // The small forms use only its score and its integer.
     ListpackPos at_ = nullptr;
+    uint32_t rank_ = 0;  // Among IntegerScores.
   };
 
   // Empty, in the form for `members` members of at most `longest` bytes.
   Zset(const TypeSettings& settings, uint64_t members, size_t longest);
-  // The small form, as it is. REQUIRES: a listpack of a sorted set.
+  // A small form, as it is. REQUIRES: the members ascend, and none is repeated.
   explicit Zset(Listpack members);
-  ~Zset() = default;
+  explicit Zset(IntegerScores members);
+  ~Zset() { Release(); }
   static Zset& Of(Object& object) { return static_cast<Zset&>(object); }
   static const Zset& Of(const Object& object) { return static_cast<const Zset&>(object); }
 
   uint64_t size() const;
-  bool is_small() const { return std::holds_alternative<Listpack>(form_); }
-  // See ValueType::Prefetch.
-  void Prefetch() const {
-    if (const auto* small = std::get_if<Listpack>(&form_); small != nullptr) small->Prefetch();
-  }
+  bool is_small() const { return form() != Form::kLarge; }
 
   // `name` stays where it is as long as the spot is used.
   Spot Find(std::string_view name) const;
@@ -124,6 +122,10 @@ class Zset final : public Object {
 
   // As HashTable::Scan, for ZSCAN: a small set is visited as a whole.
   uint64_t Scan(uint64_t cursor, VisitMember visit) const;
+  // True if the text that a visit gets for this member stays valid until the set changes.
+  bool StoresText(std::string_view member) const {
+    return !is_small() && !AsInteger(member).has_value();
+  }
   // How ZSCAN and modules' scans show a member's score. As in Redis and Valkey it is printf's
   // %.17g for a big set, the text of all other commands for a small one.
   std::string ScannedScore(double score) const;
@@ -135,37 +137,31 @@ class Zset final : public Object {
   Zset* Copy() const;
   // See HashTable::Reserve.
   void Reserve(uint64_t members) {
-    if (!is_small()) big().Reserve(members);
+    if (!is_small()) large().Reserve(members);
   }
   // Moves the next parts of what the object owns. Returns true after the last.
-  bool RelocateSome(RelocationPlace* place, MemoryMover& mover) {
-    if (Big* const owner = std::get_if<Big>(&form_)) {
-      owner->reset(owner->release()->Relocate(mover));
-      return big().RelocateSome(&place->next, &place->further, mover);
-    }
-    small().Relocate(mover);
-    return true;
-  }
-  // The listpack's bytes. REQUIRES: is_small().
-  std::string_view small_bytes() const { return std::get<Listpack>(form_).raw(); }
+  bool RelocateSome(RelocationPlace* place, MemoryMover& mover);
+  // The bytes of the set as a listpack, which may lie in `scratch`. REQUIRES: is_small().
+  std::string_view AsListpack(std::optional<Listpack>& scratch) const;
   void CheckInvariants() const;
 
  private:
-  using Big = std::unique_ptr<ScoreSet>;
+  enum class Form : uint8_t { kIntegers, kListpack, kLarge };
 
-  Listpack& small() { return std::get<Listpack>(form_); }
-  const Listpack& small() const { return std::get<Listpack>(form_); }
-  ScoreSet& big() { return *std::get<Big>(form_); }
-  const ScoreSet& big() const { return *std::get<Big>(form_); }
+  Form form() const { return static_cast<Form>(form_number()); }
+  Reading<IntegerScores> integers() const { return Read<IntegerScores>(); }
+  ListpackView listpack() const { return *Read<Listpack>(); }
+  LargeZset& large() const { return Held<LargeZset>(); }
 
+  void Release();
+  void ConvertToListpack();
   void Enlarge(uint64_t hash_seed);
-  void InsertSmall(std::string_view name, double score);
+  void InsertInteger(IntegerScore added);
+  void InsertIntoListpack(std::string_view name, double score);
   template <typename Before>
   uint64_t CountWhile(Before before) const;
   uint64_t RankOfBound(double score, bool after) const;
   uint64_t RankOfBound(const LexBound& bound, bool is_max) const;
-
-  std::variant<Listpack, Big> form_;
 };
 
 // The one description of all sorted sets.

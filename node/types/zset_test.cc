@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <memory>
 #include <random>
@@ -19,7 +20,7 @@ namespace {
 using Scored = std::pair<double, std::string>;
 
 struct FreeObject {
-  void operator()(Object* object) const { object->type->Free(object); }
+  void operator()(Object* object) const { object->type()->Free(object); }
 };
 using Owned = std::unique_ptr<Object, FreeObject>;
 
@@ -33,7 +34,7 @@ std::vector<Scored> ZsetMembers(const Zset& zset, RankInterval interval, bool re
 std::string SerialisedZset(const Object& object) {
   std::string bytes;
   RdbWriter writer(&bytes);
-  object.type->Serialise(object, writer);
+  object.type()->Serialise(object, writer);
   return bytes;
 }
 
@@ -60,8 +61,8 @@ struct Twin {
   }
   std::string Name() {
     const uint64_t n = random() % 200;
-    return n % 2 == 0 ? std::to_string(n)
-                      : std::string(1 + n % 30, static_cast<char>('a' + n % 26));
+    return n % 2 == 0 || has_only_ids ? std::to_string(n * n * n * 101)
+                                      : std::string(1 + n % 30, static_cast<char>('a' + n % 26));
   }
   void Step() {
     const std::string name = Name();
@@ -96,13 +97,46 @@ struct Twin {
   }
   std::vector<Scored> All() const { return {order.begin(), order.end()}; }
 
+  bool has_only_ids = false;
   std::mt19937_64 random;
   TypeSettings settings;
   Zset zset{settings, 0, 0};
   std::set<Scored> order;
 };
 
-TEST(Zset, RandomOperationsAgreeWithModelInBothForms) {
+TEST(Zset, ASmallSetOfIdsIsSmallerButHasThePayloadOfAListpack) {
+  const TypeSettings settings;
+  Zset ids(settings, 0, 0);
+  Zset listpack{Listpack()};
+  for (Zset* zset : {&ids, &listpack}) {
+    for (int i = 0; i < 100; ++i)
+      zset->Put(std::to_string(999'999'999 - i * 7'654'321), 1.8e9 + i / 2 * 9'973, settings);
+  }
+  EXPECT_EQ(ids.MemoryUsage(), 768U);
+  EXPECT_EQ(listpack.MemoryUsage(), 1280U);
+  EXPECT_EQ(SerialisedZset(ids), SerialisedZset(listpack));
+  const Owned loaded(*LoadedZset(RdbType::kZsetListpack, SerialisedZset(ids), settings));
+  EXPECT_EQ(Zset::Of(*loaded).MemoryUsage(), 768U);
+}
+
+TEST(Zset, OneWideMemberDoesNotWidenTheOthers) {
+  const TypeSettings settings;
+  Zset zset(settings, 0, 0);
+  zset.Put("9000000000000000001", 0.1, settings);
+  for (int i = 0; i < 100; ++i) zset.Put(std::to_string(i), i, settings);
+  EXPECT_EQ(zset.MemoryUsage(), 448U);
+}
+
+TEST(Zset, IntegersOutOfOrderOrRepeatedDoNotLoad) {
+  using Items = std::vector<ListpackItem>;
+  for (const Items& items : {Items{"9", "1", "10", "1"}, Items{"7", "1", "7", "2"}}) {
+    std::string bytes;
+    RdbWriter(&bytes).String(Listpack(items).raw());
+    EXPECT_FALSE(LoadedZset(RdbType::kZsetListpack, bytes, {}).ok());
+  }
+}
+
+TEST(Zset, RandomOperationsAgreeWithModelInAllForms) {
   for (uint64_t seed = 1; seed <= 30; ++seed) {
     SCOPED_TRACE(seed);
     TypeSettings settings;
@@ -111,6 +145,8 @@ TEST(Zset, RandomOperationsAgreeWithModelInBothForms) {
     settings.zset_max_listpack_entries = limits[seed % 3];
     Twin twin(seed, settings);
     for (int i = 0; i < 600; ++i) {
+      // Only ids, never only ids, or a first text on the way.
+      twin.has_only_ids = i < std::array{600, 0, 300, 600}[seed % 4];
       twin.Step();
       if (i % 20 != 0) continue;
       twin.zset.CheckInvariants();
@@ -246,7 +282,7 @@ std::string PackedPairs(const std::vector<std::string>& words) {
 TEST(Zset, MalformedFormsAreRefused) {
   const auto refused = [](RdbType form, const std::string& bytes) {
     const auto loaded = LoadedZset(form, bytes, {});
-    if (loaded.ok()) (*loaded)->type->Free(*loaded);
+    if (loaded.ok()) (*loaded)->type()->Free(*loaded);
     return loaded.status().code() == absl::StatusCode::kDataLoss;
   };
   EXPECT_TRUE(refused(RdbType::kZset, std::string("\x01\x01"

@@ -3,9 +3,11 @@
 #include <cmath>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
+#include "absl/container/flat_hash_set.h"
 #include "node/codec/rdb_writer.h"
 #include "node/data/listpack_repeats.h"
 #include "node/data/ziplist_reader.h"
@@ -15,34 +17,21 @@
 namespace slotmesh::node {
 namespace {
 
-class ZsetValueType final : public ValueType {
+class ZsetValueType final : public CompactTypeFor<Zset> {
  public:
-  ValueKind kind() const override { return ValueKind::kZset; }
-  std::string_view name() const override { return KindName(ValueKind::kZset); }
   Encoding EncodingOf(const Object& object) const override {
     return Zset::Of(object).is_small() ? Encoding::kListpack : Encoding::kSkiplist;
   }
-  void Prefetch(const Object& object) const override { Zset::Of(object).Prefetch(); }
-  void Free(Object* object) const override { delete &Zset::Of(*object); }
   size_t FreeEffort(const Object& object) const override { return Zset::Of(object).Allocations(); }
-  size_t MemoryUsage(const Object& object, size_t) const override {
-    return Zset::Of(object).MemoryUsage();
-  }
-  Object* Copy(const Object& object) const override { return Zset::Of(object).Copy(); }
   RdbType RdbTypeOf(const Object& object) const override {
     return Zset::Of(object).is_small() ? RdbType::kZsetListpack : RdbType::kZset2;
-  }
-  void Serialise(const Object& object, RdbWriter& writer) const override {
-    SerialPlace place;
-    (void)SerialisePart(object, &place, SIZE_MAX, writer);
   }
   bool SerialisePart(const Object& object, SerialPlace* place, size_t bytes,
                      RdbWriter& writer) const override;
   Object* Relocate(Object* object, MemoryMover& mover, RelocationPlace* place,
                    const KeyPlace&) const override {
-    Zset* zset = mover.Move(&Zset::Of(*object));
-    place->done = zset->RelocateSome(place, mover);
-    return zset;
+    place->done = Zset::Of(*object).RelocateSome(place, mover);
+    return object;
   }
   void Digest(const Object& object, DigestSink& sink) const override;
   bool VisitElements(const Object& object,
@@ -59,7 +48,8 @@ bool ZsetValueType::SerialisePart(const Object& object, SerialPlace* place, size
   constexpr uint64_t kAtOnce = 64;
   const Zset& zset = Zset::Of(object);
   if (zset.is_small()) {
-    writer.String(zset.small_bytes());
+    std::optional<Listpack> scratch;
+    writer.String(zset.AsListpack(scratch));
     return true;
   }
   const size_t begin = writer.size();
@@ -162,6 +152,34 @@ class ScoresLoader final : public ValueLoader {
   std::string scratch_;
 };
 
+std::optional<double> ScoreIn(ListpackPos at) {
+  const ListpackValue number = ListpackView::Get(at);
+  if (number.is_integer()) return static_cast<double>(number.integer);
+  return ParseDouble({number.text, number.length});
+}
+
+// Absent unless a valid listpack is a sorted set of integers, and larger than the result.
+std::optional<IntegerScores> AsIntegerScores(const ListpackView& pairs) {
+  if (pairs.count() % 2 != 0 || pairs.count() / 2 > IntegerScores::kSizeMax) return std::nullopt;
+  IntegerScores::Rows rows;
+  for (ListpackPos at = pairs.First(); at != nullptr; at = pairs.Next(at)) {
+    const ListpackValue name = ListpackView::Get(at);
+    if (!name.is_integer()) return std::nullopt;
+    const std::optional<double> score = ScoreIn(at = pairs.Next(at));
+    if (!score) return std::nullopt;
+    const IntegerScore member = {name.integer, *score};
+    if (!rows.empty() && !(IntegerScore::Of(rows.back()) < member)) return std::nullopt;
+    rows.push_back(member.row());
+  }
+  absl::flat_hash_set<uint64_t> seen(rows.size());
+  for (const IntegerScore::Row& row : rows) {
+    if (!seen.insert(row[0]).second) return std::nullopt;
+  }
+  IntegerScores members(rows);
+  if (members.size() * members.row_bytes() > pairs.size_bytes()) return std::nullopt;
+  return members;
+}
+
 // Whether the pairs of a valid listpack are a sorted set.
 bool IsSortedSet(const ListpackView& pairs, uint64_t hash_seed) {
   if (pairs.count() % 2 != 0) return false;
@@ -174,10 +192,7 @@ bool IsSortedSet(const ListpackView& pairs, uint64_t hash_seed) {
   double previous_score = 0;
   for (ListpackPos at = pairs.First(); at != nullptr; at = pairs.Next(at)) {
     const ListpackPos name = std::exchange(at, pairs.Next(at));
-    const ListpackValue number = ListpackView::Get(at);
-    const std::optional<double> score = number.is_integer()
-                                            ? static_cast<double>(number.integer)
-                                            : ParseDouble({number.text, number.length});
+    const std::optional<double> score = ScoreIn(at);
     if (!score) return false;
     if (previous != nullptr &&
         (*score < previous_score || (*score == previous_score && !is_before(previous, name)))) {
@@ -189,20 +204,21 @@ bool IsSortedSet(const ListpackView& pairs, uint64_t hash_seed) {
   return !HasRepeatedText(pairs, /*stride=*/2, hash_seed);
 }
 
-std::unique_ptr<Zset> FromListpack(Listpack pairs, RdbReader& reader,
+std::unique_ptr<Zset> FromListpack(const ListpackView& pairs, RdbReader& reader,
                                    const TypeSettings& settings) {
   if (pairs.empty()) {
     reader.FailEmpty(kEmptyZset);
     return nullptr;
   }
+  const bool is_small = pairs.count() / 2 <= settings.zset_max_listpack_entries;
+  if (std::optional<IntegerScores> integers = is_small ? AsIntegerScores(pairs) : std::nullopt)
+    return std::make_unique<Zset>(*std::move(integers));
   if (!IsSortedSet(pairs, settings.hash_seed)) {
     reader.Fail("a listpack that is no sorted set");
     return nullptr;
   }
-  if (pairs.count() / 2 <= settings.zset_max_listpack_entries) {
-    return std::make_unique<Zset>(std::move(pairs));
-  }
-  const Zset small(std::move(pairs));
+  if (is_small) return std::make_unique<Zset>(Listpack(pairs.raw()));
+  const Zset small{Listpack(pairs.raw())};
   auto zset = std::make_unique<Zset>(settings, small.size(), 0);
   small.Visit(small.All(), /*reverse=*/false,
               [&](std::string_view member, double score) { zset->Put(member, score, settings); });
@@ -217,7 +233,8 @@ std::unique_ptr<Zset> ReadListpack(RdbReader& reader, const TypeSettings& settin
     reader.Fail("a malformed listpack");
     return nullptr;
   }
-  return FromListpack(Listpack(bytes), reader, settings);
+  return FromListpack(ListpackView(reinterpret_cast<const uint8_t*>(bytes.data())), reader,
+                      settings);
 }
 
 // Members and scores in a ziplist, as Redis wrote them before 7.0.
@@ -236,15 +253,14 @@ std::unique_ptr<Zset> ReadPackedZiplist(RdbReader& reader, const TypeSettings& s
     reader.Fail("a malformed ziplist");
     return nullptr;
   }
-  return FromListpack(std::move(pairs), reader, settings);
+  return FromListpack(pairs, reader, settings);
 }
+
+const ZsetValueType kZsetType;
 
 }  // namespace
 
-const ValueType& ZsetType() {
-  static const ZsetValueType type;
-  return type;
-}
+const ValueType& ZsetType() { return kZsetType; }
 
 std::unique_ptr<ValueLoader> NewZsetLoader(RdbType form, const TypeSettings& settings) {
   return std::make_unique<ScoresLoader>(form, settings);

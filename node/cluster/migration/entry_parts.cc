@@ -30,7 +30,7 @@ void AppendModuleValue(const SnapshotItem& item, std::string* records,
     on_part();
   });
   const Object& object = *item.entry.object();
-  object.type->Serialise(object, writer);
+  object.type()->Serialise(object, writer);
   append_part();
   AppendValueEnd(records, checksum.value());
 }

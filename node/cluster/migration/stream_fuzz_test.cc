@@ -50,7 +50,7 @@ class Values {
  private:
   static bool Free(ValueLoader& loader) {
     Object* const object = loader.Release();
-    if (object != nullptr) object->type->Free(object);
+    if (object != nullptr) object->type()->Free(object);
     return object != nullptr;
   }
 

@@ -37,7 +37,16 @@ inline bool FindString(CommandContext& ctx, const HashedKey& key, const Entry** 
   return false;
 }
 
-// The same for writing.
+// The entry's object, for a command that may still use it after a notification. A module that is
+// notified can give the key an expiry or metadata, which moves the entry.
+template <typename T>
+T* ObjectToWrite(CommandContext& ctx, Entry& entry) {
+  if (ctx.engine().notifier.modules_listen()) [[unlikely]]
+    entry.PinObject();
+  return static_cast<T*>(entry.object());
+}
+
+// FindObject for writing.
 inline bool FindStringToWrite(CommandContext& ctx, const HashedKey& key, EntryRef* ref) {
   *ref = ctx.db().FindWrite(key, ctx.now_ms());
   if (!*ref || (*ref)->is_string()) return true;
@@ -49,7 +58,7 @@ inline bool FindStringToWrite(CommandContext& ctx, const HashedKey& key, EntryRe
 template <typename T>
 bool Holds(const Entry& entry) {
   if (entry.kind() != T::kKind) return false;
-  if constexpr (T::kKind == ValueKind::kExtension) return T::IsOf(*entry.object()->type);
+  if constexpr (T::kKind == ValueKind::kExtension) return T::IsOf(*entry.object()->type());
   return true;
 }
 
@@ -78,7 +87,7 @@ bool FindObjectToWrite(CommandContext& ctx, const HashedKey& key, EntryRef* ref,
     ctx.reply().Error(errors::kWrongType);
     return false;
   }
-  *object = static_cast<T*>((*ref)->object());
+  *object = ObjectToWrite<T>(ctx, **ref);
   return true;
 }
 
@@ -89,7 +98,7 @@ bool FindObjectToUpdate(CommandContext& ctx, const HashedKey& key, EntryRef* ref
   return FindObjectToWrite(ctx, key, ref, object);
 }
 
-// A new key with this value, which it takes. REQUIRES: the key is absent.
+// A new key with this value, which it takes and may move. REQUIRES: the key is absent.
 inline EntryRef InsertObject(CommandContext& ctx, const HashedKey& key, Object* object) {
   return ctx.db().Insert(key, Entry::NewObject(key.bytes, object, kNoExpiry), ctx.now_ms());
 }

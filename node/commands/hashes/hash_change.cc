@@ -22,7 +22,7 @@ bool HashChange::Put(std::string_view field, std::string_view value,
 bool HashChange::Remove(std::string_view field, bool expired_too) {
   FieldClock clock = clock_;
   if (expired_too) clock.hide_expired = false;
-  const bool removed = hash_->Remove(field, clock);
+  const bool removed = hash_->Remove(field, clock, ctx_.engine().type_settings);
   changed_ = changed_ || removed;
   return removed;
 }

@@ -35,7 +35,7 @@ class SavedFields : public SavedPart {
       if (field.value.has_value()) {
         hash.Put(field.name, *field.value, {.expiry = field.expiry}, clock, engine.type_settings);
       } else {
-        hash.Remove(field.name, clock);
+        hash.Remove(field.name, clock, engine.type_settings);
       }
     }
     db.PartsChanged(ref, had_expiring);

@@ -17,11 +17,7 @@ void PushAll(CommandContext& ctx, Args args, ListEnd end, bool only_if_there) {
   const bool is_new = list == nullptr;
   if (is_new) list = new List;
 
-  const TypeSettings& settings = ctx.engine().type_settings;
-  size_t bytes = 0;
-  for (const std::string_view element : elements) bytes += element.size();
-  list->ExpectGrowth(bytes, elements.size(), settings);
-  for (const std::string_view element : elements) list->Push(end, element, settings);
+  list->PushAll(end, elements, ctx.engine().type_settings);
   ctx.reply().Integer(static_cast<int64_t>(list->size()));
 
   if (is_new) {

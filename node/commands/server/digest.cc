@@ -65,7 +65,7 @@ void MixValue(const Entry& entry, Digest* digest, int database) {
   } else {
     MixingSink sink(digest);
     sink.place = {entry.key(), database};
-    entry.object()->type->Digest(*entry.object(), sink);
+    entry.object()->type()->Digest(*entry.object(), sink);
   }
   if (entry.has_expiry()) digest->Xor("!!expire!!");
 }

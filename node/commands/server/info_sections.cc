@@ -231,6 +231,7 @@ void InfoMemory(const InfoSource& source, InfoText& text) {
   text.Add("mem_clients_normal", report.clients);
   text.Add("mem_cluster_links", report.cluster_links);
   text.Add("mem_cluster_bus_buffers", report.bus_buffers);
+  text.Add("mem_shared_field_names", report.shared_names);
   text.Add("mem_aof_buffer", report.aof_buffer);
   static const std::string kAllocator = AllocatorName();
   text.Add("mem_allocator", kAllocator);

@@ -38,6 +38,7 @@ MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family, uint64_t 
   for (const int i : engine.keyspace.indexes()) {
     report.tables += engine.keyspace.database(i).TableMemory();
   }
+  report.shared_names = engine.shared_names.MemoryUsage();
   report.uncounted = family.memory_limit.uncounted_bytes();
   if (family.bus_buffers != nullptr) report.bus_buffers = family.bus_buffers->bytes();
   report.keys = engine.keyspace.size();

@@ -39,9 +39,10 @@ struct MemoryReport {
   uint64_t bus_buffers = 0;
   uint64_t aof_buffer = 0;
   uint64_t snapshot_buffers = 0;
-  uint64_t scripts = 0;    // Texts of scripts that are cached,
-  uint64_t libraries = 0;  // and of function libraries.
-  uint64_t tables = 0;     // Of the keyspace.
+  uint64_t scripts = 0;       // Texts of scripts that are cached,
+  uint64_t libraries = 0;     // and of function libraries.
+  uint64_t tables = 0;        // Of the keyspace.
+  uint64_t shared_names = 0;  // Of hashes. They are part of the dataset.
   uint64_t uncounted = 0;
   uint64_t keys = 0;  // Their number.
 

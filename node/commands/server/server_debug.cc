@@ -83,7 +83,7 @@ size_t SerialisedLength(const Entry& entry) {
 // What DEBUG OBJECT says of a list that is a chain.
 std::string DescribeChain(const List& list, const TypeSettings& settings) {
   size_t bytes = 0;
-  for (const ListNode* node = list.head(); node != nullptr; node = node->next) {
+  for (const ListNode* node = list.chain()->head(); node != nullptr; node = node->next) {
     bytes += node->bytes();
   }
   return absl::StrFormat(

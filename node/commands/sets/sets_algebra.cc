@@ -35,7 +35,8 @@ bool FindSets(CommandContext& ctx, Args keys, Sets* sets) {
   return true;
 }
 
-// Calls visit(member) for each member of all sets, until it returns true.
+// Calls visit(member) for each member of all sets, until it returns true. As in
+// Set::ForEachStoredUntil, a member is a text or an integer.
 template <typename Visit>
 void Intersect(Sets sets, Visit&& visit) {
   if (std::find(sets.begin(), sets.end(), nullptr) != sets.end()) return;
@@ -43,7 +44,7 @@ void Intersect(Sets sets, Visit&& visit) {
             [](const Set* a, const Set* b) { return a->size() < b->size(); });
   // A set that is named twice is looked into once.
   sets.erase(std::unique(sets.begin(), sets.end()), sets.end());
-  sets[0]->ForEachUntil([&](std::string_view member) {
+  sets[0]->ForEachStoredUntil([&](auto member) {
     for (size_t i = 1; i < sets.size(); ++i) {
       if (!sets[i]->Contains(member)) return false;
     }
@@ -63,7 +64,7 @@ void Subtract(Sets sets, Visit&& visit) {
   // The biggest most probably has it.
   std::sort(sets.begin(), sets.end(),
             [](const Set* a, const Set* b) { return a->size() > b->size(); });
-  first->ForEachUntil([&](std::string_view member) {
+  first->ForEachStoredUntil([&](auto member) {
     for (const Set* other : sets) {
       if (other->Contains(member)) return false;
     }
@@ -82,25 +83,25 @@ bool AreIntsets(const Sets& sets) {
 Integers IntersectIntsets(const Sets& sets) {
   if (std::ranges::find(sets, nullptr) != sets.end()) return {};
   const Set* smallest = std::ranges::min(sets, {}, &Set::size);
-  Integers common = smallest->intset().ToVector();
+  Integers common = smallest->intset()->ToVector();
   for (const Set* set : sets) {
-    if (set != smallest) set->intset().Filter(/*contained=*/true, &common);
+    if (set != smallest) set->intset()->Filter(/*contained=*/true, &common);
   }
   return common;
 }
 
 Integers SubtractIntsets(const Sets& sets) {
   if (sets[0] == nullptr) return {};
-  Integers rest = sets[0]->intset().ToVector();
+  Integers rest = sets[0]->intset()->ToVector();
   for (const Set* set : std::span(sets).subspan(1)) {
-    if (set != nullptr) set->intset().Filter(/*contained=*/false, &rest);
+    if (set != nullptr) set->intset()->Filter(/*contained=*/false, &rest);
   }
   return rest;
 }
 
 // Merges halves, so that many sets cost O(n log sets).
 Integers UniteIntsets(std::span<const Set* const> sets) {
-  if (sets.size() == 1) return sets[0] == nullptr ? Integers() : sets[0]->intset().ToVector();
+  if (sets.size() == 1) return sets[0] == nullptr ? Integers() : sets[0]->intset()->ToVector();
   const Integers left = UniteIntsets(sets.first(sets.size() / 2));
   const Integers right = UniteIntsets(sets.subspan(sets.size() / 2));
   Integers both;
@@ -120,32 +121,10 @@ void ReplyIntegerSet(Reply& reply, const Integers& integers) {
   for (const int64_t integer : integers) reply.BulkInt(integer);
 }
 
-// Members that come one by one, kept as a set. Null as long as there are none.
-class Collector {
- public:
-  explicit Collector(const TypeSettings& settings) : settings_(settings) {}
-
-  // False if it was there.
-  bool Add(std::string_view member) {
-    if (set_ == nullptr) set_.reset(Set::NewFor(member, 1, settings_));
-    return set_->Add(member, settings_);
-  }
-  // The first member goes into a set of this form.
-  void StartWith(Set::Form form) { set_ = std::make_unique<Set>(form, settings_); }
-  std::unique_ptr<Set> Take() {
-    if (set_ != nullptr && set_->empty()) set_.reset();
-    return std::move(set_);
-  }
-
- private:
-  const TypeSettings& settings_;
-  std::unique_ptr<Set> set_;
-};
-
-// The key becomes this set, or goes if there is none. Replies how many members.
+// The key becomes this set, or goes if that is null or empty. Replies how many members.
 void Store(CommandContext& ctx, const HashedKey& key, std::string_view event,
            std::unique_ptr<Set> set) {
-  if (set == nullptr) {
+  if (set == nullptr || set->empty()) {
     if (ctx.db().Delete(key, ctx.now_ms())) {
       ctx.MarkChanged();
       ctx.Notify(kNotifyGeneric, "del", key.bytes);
@@ -163,8 +142,9 @@ void Store(CommandContext& ctx, const HashedKey& key, std::string_view event,
 class SetReply {
  public:
   explicit SetReply(Reply& reply) : reply_(reply), length_(reply.DeferSet()) {}
-  void Add(std::string_view member) {
-    reply_.Bulk(member);
+  template <typename Member>
+  void Add(Member member) {
+    ReplyMember(reply_, member);
     ++count_;
   }
   void Finish() { reply_.Finish(length_, count_); }
@@ -228,7 +208,7 @@ uint64_t CountDistinct(std::span<const Set* const> sets, uint64_t limit,
   uint64_t count = 0;
   for (size_t i = 0; i < sets.size() && count < limit; ++i) {
     const bool last = i + 1 == sets.size();
-    sets[i]->ForEachUntil([&](std::string_view member) {
+    sets[i]->ForEachStoredUntil([&](auto member) {
       if (counts(member) && (last ? !seen.Contains(member) : seen.Add(member, settings))) ++count;
       return count == limit;
     });
@@ -242,9 +222,8 @@ uint64_t CountUnion(std::span<const Set* const> sets, uint64_t limit,
   if (sets.empty()) return 0;
   const Set& biggest = *sets[0];
   if (biggest.size() >= limit) return limit;
-  return biggest.size() +
-         CountDistinct(sets.subspan(1), limit - biggest.size(), settings,
-                       [&](std::string_view member) { return !biggest.Contains(member); });
+  return biggest.size() + CountDistinct(sets.subspan(1), limit - biggest.size(), settings,
+                                        [&](auto member) { return !biggest.Contains(member); });
 }
 
 // Estimates the size of the union with a HyperLogLog, as PFCOUNT does. It may stop early and return
@@ -275,12 +254,11 @@ uint64_t CountDifference(const Sets& sets, uint64_t limit, const TypeSettings& s
   for (const Set* other : others) other_members += other->size();
   // Walking the other sets is cheaper if they are small, unless a limit ends the first set's walk.
   if (other_members < first->size() && first->size() <= limit) {
-    return first->size() - CountDistinct(others, kNoLimit, settings, [&](std::string_view member) {
-             return first->Contains(member);
-           });
+    return first->size() - CountDistinct(others, kNoLimit, settings,
+                                         [&](auto member) { return first->Contains(member); });
   }
   uint64_t count = 0;
-  Subtract(sets, [&](std::string_view) { return ++count == limit; });
+  Subtract(sets, [&](auto) { return ++count == limit; });
   return count;
 }
 
@@ -292,7 +270,7 @@ void SInter(CommandContext& ctx, Args args) {
   if (!FindSets(ctx, args.subspan(1), &sets)) return;
   if (AreIntsets(sets)) return ReplyIntegerSet(ctx.reply(), IntersectIntsets(sets));
   SetReply reply(ctx.reply());
-  Intersect(std::move(sets), [&](std::string_view member) {
+  Intersect(std::move(sets), [&](auto member) {
     reply.Add(member);
     return false;
   });
@@ -307,7 +285,7 @@ void SInterCard(CommandContext& ctx, Args args) {
     return ctx.reply().Integer(std::ssize(IntersectIntsets(request.sets)));
   }
   uint64_t count = 0;
-  Intersect(std::move(request.sets), [&](std::string_view) { return ++count == request.limit; });
+  Intersect(std::move(request.sets), [&](auto) { return ++count == request.limit; });
   ReplyCount(ctx, request, count);
 }
 
@@ -337,22 +315,18 @@ void SInterStore(CommandContext& ctx, Args args) {
     return Store(ctx, ctx.Hash(args[1]), "sinterstore", SetOfIntegers(ctx, IntersectIntsets(sets)));
   }
   const TypeSettings& settings = ctx.engine().type_settings;
-  Collector result(settings);
   const bool missing = std::find(sets.begin(), sets.end(), nullptr) != sets.end();
-  if (!missing) {
-    // Integers of an intset come in order; for anything else appending to a listpack is cheaper.
-    const Set* smallest = *std::min_element(
-        sets.begin(), sets.end(), [](const Set* a, const Set* b) { return a->size() < b->size(); });
-    const bool integers = smallest->form() == Set::Form::kIntset;
-    result.StartWith(integers ? Set::Form::kIntset : Set::Form::kListpack);
-  }
-  Intersect(std::move(sets), [&](std::string_view member) {
-    result.Add(member);
+  if (missing) return Store(ctx, ctx.Hash(args[1]), "sinterstore", nullptr);
+  // Integers of an intset come in order; for anything else appending to a listpack is cheaper.
+  const bool integers = std::ranges::min(sets, {}, &Set::size)->form() == Set::Form::kIntset;
+  auto result =
+      std::make_unique<Set>(integers ? Set::Form::kIntset : Set::Form::kListpack, settings);
+  Intersect(std::move(sets), [&](auto member) {
+    result->Add(member, settings);
     return false;
   });
-  std::unique_ptr<Set> set = result.Take();
-  if (set != nullptr) set->NarrowToIntset(settings);
-  Store(ctx, ctx.Hash(args[1]), "sinterstore", std::move(set));
+  result->NarrowToIntset(settings);
+  Store(ctx, ctx.Hash(args[1]), "sinterstore", std::move(result));
 }
 
 // SUNION key ...
@@ -361,12 +335,13 @@ void SUnion(CommandContext& ctx, Args args) {
   if (!FindSets(ctx, args.subspan(1), &sets)) return;
   if (AreIntsets(sets)) return ReplyIntegerSet(ctx.reply(), UniteIntsets(sets));
   SetReply reply(ctx.reply());
-  Collector seen(ctx.engine().type_settings);
-  seen.StartWith(Set::Form::kTable);
+  const TypeSettings& settings = ctx.engine().type_settings;
+  Set seen(Set::Form::kTable, settings);
   for (const Set* set : sets) {
     if (set == nullptr) continue;
-    set->ForEach([&](std::string_view member) {
-      if (sets.size() == 1 || seen.Add(member)) reply.Add(member);
+    set->ForEachStoredUntil([&](auto member) {
+      if (sets.size() == 1 || seen.Add(member, settings)) reply.Add(member);
+      return false;
     });
   }
   reply.Finish();
@@ -379,12 +354,16 @@ void SUnionStore(CommandContext& ctx, Args args) {
   if (AreIntsets(sets)) {
     return Store(ctx, ctx.Hash(args[1]), "sunionstore", SetOfIntegers(ctx, UniteIntsets(sets)));
   }
-  Collector result(ctx.engine().type_settings);
-  result.StartWith(Set::Form::kIntset);
+  const TypeSettings& settings = ctx.engine().type_settings;
+  auto result = std::make_unique<Set>(Set::Form::kIntset, settings);
   for (const Set* set : sets) {
-    if (set != nullptr) set->ForEach([&](std::string_view member) { result.Add(member); });
+    if (set == nullptr) continue;
+    set->ForEachStoredUntil([&](auto member) {
+      result->Add(member, settings);
+      return false;
+    });
   }
-  Store(ctx, ctx.Hash(args[1]), "sunionstore", result.Take());
+  Store(ctx, ctx.Hash(args[1]), "sunionstore", std::move(result));
 }
 
 // SDIFF key other ...: members of the first that are in no other.
@@ -393,7 +372,7 @@ void SDiff(CommandContext& ctx, Args args) {
   if (!FindSets(ctx, args.subspan(1), &sets)) return;
   if (AreIntsets(sets)) return ReplyIntegerSet(ctx.reply(), SubtractIntsets(sets));
   SetReply reply(ctx.reply());
-  Subtract(std::move(sets), [&](std::string_view member) {
+  Subtract(std::move(sets), [&](auto member) {
     reply.Add(member);
     return false;
   });
@@ -407,13 +386,13 @@ void SDiffStore(CommandContext& ctx, Args args) {
   if (AreIntsets(sets)) {
     return Store(ctx, ctx.Hash(args[1]), "sdiffstore", SetOfIntegers(ctx, SubtractIntsets(sets)));
   }
-  Collector result(ctx.engine().type_settings);
-  result.StartWith(Set::Form::kIntset);
-  Subtract(std::move(sets), [&](std::string_view member) {
-    result.Add(member);
+  const TypeSettings& settings = ctx.engine().type_settings;
+  auto result = std::make_unique<Set>(Set::Form::kIntset, settings);
+  Subtract(std::move(sets), [&](auto member) {
+    result->Add(member, settings);
     return false;
   });
-  Store(ctx, ctx.Hash(args[1]), "sdiffstore", result.Take());
+  Store(ctx, ctx.Hash(args[1]), "sdiffstore", std::move(result));
 }
 
 }  // namespace slotmesh::node

@@ -8,6 +8,10 @@
 
 namespace slotmesh::node {
 
+// For a member as Set::ForEachStoredUntil visits it.
+inline void ReplyMember(Reply& reply, std::string_view member) { reply.Bulk(member); }
+inline void ReplyMember(Reply& reply, int64_t member) { reply.BulkInt(member); }
+
 // sets_members.cc
 void SAdd(CommandContext& ctx, Args args);
 void SRem(CommandContext& ctx, Args args);

@@ -122,7 +122,10 @@ void SMembers(CommandContext& ctx, Args args) {
   if (set == nullptr) return ctx.reply().Set(0);
   Reply& reply = ctx.reply();
   reply.Set(set->size());
-  set->ForEach([&](std::string_view member) { reply.Bulk(member); });
+  set->ForEachStoredUntil([&](auto member) {
+    ReplyMember(reply, member);
+    return false;
+  });
 }
 
 // SSCAN key cursor [MATCH pattern] [COUNT n]: the next cursor (0: done) and some members.
@@ -140,25 +143,23 @@ void SScan(CommandContext& ctx, Args args) {
     return reply.EmptyArray();
   }
   if (!ParseScanOptions(ctx, args.subspan(3), ScanTarget::kSet, &request)) return;
-  // Of the small forms members are copied: their texts do not last.
-  std::vector<std::string> copies;
-  std::vector<std::string_view> members;
+  // The cursor stands before the members that lead to it.
+  OutputBuffer members;
+  Reply member_reply(&members, reply.protocol());
+  size_t matched = 0;
   int64_t met = 0;
   const uint64_t next = request.Run(&met, [&](uint64_t at) {
     return set->Scan(at, [&](std::string_view member) {
       ++met;
       if (!request.Matches(member)) return;
-      if (set->form() == Set::Form::kTable) {
-        members.push_back(member);
-      } else {
-        copies.emplace_back(member);
-      }
+      member_reply.Bulk(member);
+      ++matched;
     });
   });
-  members.insert(members.end(), copies.begin(), copies.end());
   reply.Array(2);
   reply.Bulk(CursorText(ctx, next));
-  reply.BulkStrings(members);
+  reply.Array(matched);
+  reply.buffer().AppendBuffer(std::move(members));
 }
 
 }  // namespace slotmesh::node

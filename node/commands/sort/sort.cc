@@ -240,7 +240,7 @@ void ResultEffects(CommandContext& ctx, const HashedKey& key, const List& list) 
     ctx.Effect(words, slot);
     elements.clear();
   };
-  list.type->VisitElements(list, [&](std::string_view element) {
+  list.type()->VisitElements(list, [&](std::string_view element) {
     elements.emplace_back(element);
     if (elements.size() == kElementsPerCommand) push();
   });
@@ -251,6 +251,7 @@ void StoreResults(CommandContext& ctx, const SortRequest& request,
                   const std::vector<std::string>& elements) {
   List* const list = new List;
   const TypeSettings& settings = ctx.engine().type_settings;
+  list->ExpectGrowth(0, elements.size(), settings);
   VisitResults(ctx, request, elements, [&](std::optional<std::string_view> text) {
     const std::string_view element = text.value_or(std::string_view());
     list->ExpectGrowth(element.size(), 1, settings);
@@ -279,7 +280,7 @@ void SortKey(CommandContext& ctx, Args args, bool may_store) {
   if (entry != nullptr) {
     const bool sortable =
         !entry->is_string() &&
-        entry->object()->type->VisitElements(
+        entry->object()->type()->VisitElements(
             *entry->object(), [&](std::string_view element) { elements.emplace_back(element); });
     if (!sortable) return ctx.reply().Error(errors::kWrongType);
     // A set has no order that copies would share: what is stored, or computed by a script, gets

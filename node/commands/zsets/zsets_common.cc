@@ -76,8 +76,7 @@ void AddOne(CommandContext& ctx, Zset& zset, const ZsetAddition& request, std::s
 
 Zset& CreateZset(CommandContext& ctx, const HashedKey& key, uint64_t members, size_t longest) {
   auto* zset = new Zset(ctx.engine().type_settings, members, longest);
-  InsertObject(ctx, key, zset);
-  return *zset;
+  return *ObjectToWrite<Zset>(ctx, *InsertObject(ctx, key, zset));
 }
 
 void AfterRemoval(CommandContext& ctx, const HashedKey& key, const Zset& zset,

@@ -52,7 +52,7 @@ bool RowLoader::Load(const Entry* entry, UnixMillis now, Row row, Budget& budget
   const bool on_json = request_.definition->on_json;
   if (entry == nullptr || entry->kind() != (on_json ? json::Document::kKind : Hash::kKind))
     return false;
-  if (on_json && !json::Document::IsOf(*entry->object()->type)) return false;
+  if (on_json && !json::Document::IsOf(*entry->object()->type())) return false;
   if (on_json) path_steps_ = json::PathStepsMax(RootOf(*entry).bytes());
   for (const Target& target : targets_) {
     if (!workspace_.error.ok()) break;

@@ -104,7 +104,7 @@ ContentReader::ContentReader(const Definition& definition)
 
 bool ContentReader::HasRightType(const Entry& entry) const {
   if (!definition_.on_json) return entry.kind() == Hash::kKind;
-  return entry.kind() == json::Document::kKind && json::Document::IsOf(*entry.object()->type);
+  return entry.kind() == json::Document::kKind && json::Document::IsOf(*entry.object()->type());
 }
 
 bool ContentReader::ReadField(const Entry& entry, UnixMillis now, Source& source,

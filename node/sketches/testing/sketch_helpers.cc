@@ -46,7 +46,7 @@ void AddToDigest(TDigest& digest, double value) {
 std::string StoredSketch(const Object& sketch) {
   std::string body;
   RdbWriter writer(&body, /*compress=*/false);
-  sketch.type->Serialise(sketch, writer);
+  sketch.type()->Serialise(sketch, writer);
   return body;
 }
 
@@ -66,17 +66,17 @@ void ExerciseSketch(Object& sketch, uint64_t seed, int steps) {
   for (int step = 0; step < steps; ++step) {
     const uint64_t number = random() % 1000;
     const std::string item = std::string(number % 40, '\0') + std::to_string(number);
-    if (BloomFilter::IsOf(*sketch.type)) {
+    if (BloomFilter::IsOf(*sketch.type())) {
       AddToFilter(static_cast<BloomFilter&>(sketch), item);
-    } else if (CuckooFilter::IsOf(*sketch.type)) {
+    } else if (CuckooFilter::IsOf(*sketch.type())) {
       auto& filter = static_cast<CuckooFilter&>(sketch);
       AddToFilter(filter, item);
       if (step % 3 == 0) filter.Remove(CuckooFilter::HashOf(item));
-    } else if (CountMin::IsOf(*sketch.type)) {
+    } else if (CountMin::IsOf(*sketch.type())) {
       CHECK_GE(static_cast<CountMin&>(sketch).Add(item, number), number);
-    } else if (TopK::IsOf(*sketch.type)) {
+    } else if (TopK::IsOf(*sketch.type())) {
       static_cast<TopK&>(sketch).Add(item, number % 9, [](std::string_view) {});
-    } else if (TDigest::IsOf(*sketch.type)) {
+    } else if (TDigest::IsOf(*sketch.type())) {
       AddToDigest(static_cast<TDigest&>(sketch), static_cast<double>(number) / 7);
     }
   }

@@ -12,7 +12,7 @@
 namespace slotmesh::node {
 
 struct FreeSketch {
-  void operator()(Object* sketch) const { sketch->type->Free(sketch); }
+  void operator()(Object* sketch) const { sketch->type()->Free(sketch); }
 };
 using AnySketch = std::unique_ptr<Object, FreeSketch>;
 

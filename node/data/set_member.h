@@ -3,8 +3,8 @@
 //
 // Immutable; whoever holds the pointer owns it. SetTable is the table of them, denser than other
 // tables: members are small, and a set is mostly its table.
-#ifndef SLOTMESH_NODE_TYPES_SET_MEMBER_H_
-#define SLOTMESH_NODE_TYPES_SET_MEMBER_H_
+#ifndef SLOTMESH_NODE_DATA_SET_MEMBER_H_
+#define SLOTMESH_NODE_DATA_SET_MEMBER_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -92,4 +92,4 @@ struct SetTable : HashTable<SetMemberPolicy> {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_TYPES_SET_MEMBER_H_
+#endif  // SLOTMESH_NODE_DATA_SET_MEMBER_H_

@@ -1,0 +1,100 @@
+// IntegerTable: a hash table of rows whose first cell is a unique key. It holds the integers of a
+// large set, or those of a large sorted set with their scores.
+//
+// It uses linear hashing, as HashTable does, and has the same kind of cursors. But a bucket is a
+// PackedRows of about kRowsPerBucket rows, so a row has no allocation or pointer of its own. An id
+// of nine digits takes about five bytes.
+//
+// Thread-compatible. Cost: O(1), with two cache misses. A change splits or merges at most one
+// bucket.
+#ifndef SLOTMESH_NODE_DATA_INTEGER_TABLE_H_
+#define SLOTMESH_NODE_DATA_INTEGER_TABLE_H_
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "node/data/memory_mover.h"
+#include "node/data/packed_rows.h"
+
+namespace slotmesh::node {
+
+// Exists for one and two columns.
+template <size_t kColumns>
+class IntegerTable {
+ public:
+  using Bucket = PackedRows<kColumns>;
+  using Row = typename Bucket::Row;
+
+  explicit IntegerTable(uint64_t seed) : seed_(seed), buckets_(1) {}
+
+  uint64_t size() const { return size_; }
+  // The rows in no order. A bucket may be empty.
+  const std::vector<Bucket>& buckets() const { return buckets_; }
+
+  bool Contains(uint64_t key) const;
+  std::optional<Row> Find(uint64_t key) const;
+  // Adds the row, or replaces the one with its key. Returns true if the key is new.
+  bool Put(const Row& row);
+  // Returns the row, if the key was there.
+  std::optional<Row> Erase(uint64_t key);
+
+  // One step of a scan, with the guarantees of HashTable::Scan.
+  uint64_t Scan(uint64_t cursor, absl::FunctionRef<void(const Row&)> visit) const;
+  // A random row, each equally likely. below(n) gives a random number under n. REQUIRES: a row.
+  template <typename Below>
+  Row Sample(Below&& below) const {
+    const uint64_t places = std::min(size_, kSampledRowsMax);
+    for (;;) {
+      const Bucket& bucket = buckets_[below(buckets_.size())];
+      if (const uint64_t place = below(places); place < bucket.size()) return bucket.At(place);
+    }
+  }
+
+  // Defragmentation: moves some buckets from `*next` on. Returns true after the last.
+  bool RelocateSome(uint64_t* next, MemoryMover& mover);
+  // Bytes allocated, without the object itself. O(1).
+  size_t MemoryUsage() const;
+  void CheckInvariants() const;
+
+ private:
+  // On average. A scan returns a whole bucket in each step, and a lookup reads half of one.
+  static constexpr uint64_t kRowsPerBucket = 32;
+  // The fullest buckets expect twice the average. This is eight standard deviations more.
+  static constexpr uint64_t kSampledRowsMax = 4 * kRowsPerBucket;
+
+  uint64_t HashOf(uint64_t key) const;
+  size_t IndexOf(uint64_t hash) const;
+  void Assign(size_t index, const typename Bucket::Rows& rows);
+  void Split();
+  void MergeLast();
+
+  uint64_t seed_;
+  uint64_t size_ = 0;
+  uint64_t bucket_bytes_ = 0;
+  std::vector<Bucket> buckets_;
+};
+
+extern template class IntegerTable<1>;
+extern template class IntegerTable<2>;
+
+// One step of a scan that runs through an IntegerTable, which may be null, and then through a
+// HashTable. The cursor's lowest bit tells the two apart. Members may move from the first table to
+// the second between two steps.
+template <size_t kColumns, typename VisitRow, typename ScanSecond>
+uint64_t ScanBothTables(uint64_t cursor, const IntegerTable<kColumns>* first, VisitRow visit_row,
+                        ScanSecond scan_second) {
+  const bool in_second = (cursor & 1) != 0;
+  if (!in_second && first != nullptr) {
+    if (const uint64_t next = first->Scan(cursor >> 1, visit_row); next != 0) return next << 1;
+  }
+  const uint64_t next = scan_second(in_second ? cursor >> 1 : 0);
+  return next == 0 ? 0 : next << 1 | 1;
+}
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_DATA_INTEGER_TABLE_H_

@@ -1,0 +1,114 @@
+// The lists of field names that hashes share, so that records with equal fields store only their
+// values.
+//
+// The lists form a tree: each is its parent with one more name. A hash walks down the tree as it
+// gets its fields. A list is created only after several hashes have asked for it, so ids and other
+// names that differ from hash to hash cost nothing. Each list has a full copy of its names, which
+// takes no more than those hashes take for theirs.
+//
+// Only one thread at a time may use SharedNames and follow the tree. Any thread may release a list.
+// The names of a list never change, and nothing here locks, so a forked child can read them. A list
+// may outlive its SharedNames.
+#ifndef SLOTMESH_NODE_DATA_SHARED_NAMES_H_
+#define SLOTMESH_NODE_DATA_SHARED_NAMES_H_
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "absl/container/flat_hash_map.h"
+#include "node/data/element_pack.h"
+
+namespace slotmesh::node {
+
+// Distinct names in an order. Its hashes, its children and its SharedNames each hold a reference.
+class NameList {
+ public:
+  static constexpr uint32_t kNamesMax = 128;
+  static constexpr size_t kNameBytesMax = 63;
+
+  NameList(const NameList&) = delete;
+  NameList& operator=(const NameList&) = delete;
+
+  // Only short strings.
+  const ElementPack& names() const { return names_; }
+  // The child that was last asked for, if it adds this name. Otherwise null.
+  NameList* RecentChild(std::string_view name) const {
+    return recent_child_ != nullptr && recent_child_->last_name_ == name ? recent_child_ : nullptr;
+  }
+
+  void Retain() { references_.fetch_add(1, std::memory_order_relaxed); }
+  void Release();
+
+ private:
+  friend class SharedNames;
+
+  NameList() = default;
+  NameList(NameList& parent, std::string_view name, uint64_t fingerprint);
+  ~NameList() = default;
+
+  size_t MemoryUsage() const;
+
+  std::atomic<uint64_t> references_ = 1;
+  ElementPack names_;
+  std::string_view last_name_;  // Within `names_`.
+  NameList* recent_child_ = nullptr;
+  NameList* parent_ = nullptr;
+  uint64_t fingerprint_ = 0;  // A seeded hash of all names.
+};
+
+class SharedNames {
+ public:
+  // The request that creates a list. The hashes that asked before keep their own names.
+  static constexpr uint32_t kRequestsToCreate = 4;
+  // No list is created beyond these two limits.
+  static constexpr size_t kListsMax = 16384;
+  static constexpr size_t kListBytesMax = size_t{4} << 20;
+
+  explicit SharedNames(uint64_t hash_seed);
+  ~SharedNames();
+  SharedNames(const SharedNames&) = delete;
+  SharedNames& operator=(const SharedNames&) = delete;
+
+  // The list without names.
+  NameList& root() { return *root_; }
+  // The list that has the names of `parent` and then `name`. Null if it is not shared. That is
+  // always so for an integer, a long name and a repeated name. Without a reference, the result is
+  // valid until FreeUnused().
+  NameList* Extend(NameList& parent, std::string_view name) {
+    NameList* const recent = parent.RecentChild(name);
+    return recent != nullptr ? recent : FindOrCreate(parent, name);
+  }
+  // The list without the name at `index`. Otherwise like Extend().
+  NameList* Without(NameList& list, uint32_t index);
+
+  // Frees the lists that no hash needs. O(lists).
+  void FreeUnused();
+  // Bytes allocated. O(1).
+  size_t MemoryUsage() const;
+
+ private:
+  // Counts the requests for a list that does not exist. A colliding request replaces it.
+  struct Candidate {
+    uint16_t tag = 0;
+    uint16_t requests = 0;
+  };
+  static constexpr size_t kCandidates = 4096;
+
+  NameList* FindOrCreate(NameList& parent, std::string_view name);
+  // Returns true if the list has now been requested often enough.
+  bool CountRequest(uint64_t fingerprint);
+
+  NameList* root_;
+  std::vector<NameList*> lists_;  // The oldest first, so each parent precedes its children.
+  absl::flat_hash_map<uint64_t, NameList*> by_fingerprint_;
+  size_t list_bytes_ = 0;
+  std::vector<Candidate> candidates_;
+  int rotation_ = 0;  // Of a fingerprint, before it selects a candidate.
+};
+
+}  // namespace slotmesh::node
+
+#endif  // SLOTMESH_NODE_DATA_SHARED_NAMES_H_
