@@ -48,9 +48,22 @@ constexpr std::array<IntegerHead, 256> kIntegerHeads = [] {
 constexpr uint8_t kFirstIntegerHead = kPositiveHeads[0].first;
 
 // The bits of `bits` that a payload of this size cannot hold.
-uint64_t BitsAbove(uint64_t bits, size_t payload_bytes) {
+constexpr uint64_t BitsAbove(uint64_t bits, size_t payload_bytes) {
   return payload_bytes == sizeof(bits) ? 0 : bits >> (8 * payload_bytes);
 }
+
+// The smallest range that holds a number of bits, for positive and for negative integers.
+constexpr auto kRangeByWidth = [] {
+  std::array<std::array<IntegerHeads, 64>, 2> ranges = {};
+  for (size_t width = 0; width < 64; ++width) {
+    for (const size_t sign : {0, 1}) {
+      const IntegerHeads* range = sign == 0 ? kPositiveHeads : kNegativeHeads;
+      while (BitsAbove((uint64_t{1} << width) - 1, range->payload_bytes) >= range->count) ++range;
+      ranges[sign][width] = *range;
+    }
+  }
+  return ranges;
+}();
 
 // Reads a long string's length and advances `at` to its first byte.
 inline uint32_t ReadLength(const uint8_t*& at) {
@@ -92,9 +105,8 @@ ElementPack::Element::Element(const void* address)
 
 void ElementPack::Element::SetInteger(int64_t value) {
   bits_ = static_cast<uint64_t>(value < 0 ? ~value : value);
-  const IntegerHeads* range = value < 0 ? kNegativeHeads : kPositiveHeads;
-  while (BitsAbove(bits_, range->payload_bytes) >= range->count) ++range;
-  head_ = static_cast<uint8_t>(range->first + BitsAbove(bits_, range->payload_bytes));
+  const IntegerHeads range = kRangeByWidth[value < 0 ? 1 : 0][std::bit_width(bits_)];
+  head_ = static_cast<uint8_t>(range.first + BitsAbove(bits_, range.payload_bytes));
 }
 
 inline std::string_view ElementPack::Element::payload() const {
@@ -131,6 +143,15 @@ uint8_t* ElementPack::Element::Write(uint8_t* out) const {
 void ElementPack::Builder::Add(const Element& element) {
   end_ = element.Write(end_);
   ++count_;
+}
+
+void ElementPack::Builder::AddInteger(int64_t value) {
+  const Element element(value);
+  uint8_t* const head = end_;
+  end_ = head + 1 + kIntegerHeads[element.head_].payload_bytes;
+  ++count_;
+  *head = element.head_;
+  std::memcpy(head + 1, &element.bits_, sizeof(element.bits_));
 }
 
 ElementPack::Position ElementPack::Builder::AddFrom(Position at) {

@@ -41,6 +41,7 @@ class ElementPack {
    public:
     explicit Element(std::string_view text);
     explicit Element(const ListpackValue& value);
+    explicit Element(int64_t integer) { SetInteger(integer); }
     // An element that equals no string. Only AddressAt() and Skip() can read it.
     explicit Element(const void* address);
 
@@ -66,7 +67,8 @@ class ElementPack {
   class Builder {
    public:
     // REQUIRES: the elements take at most `bytes_max`. None is larger than in a listpack.
-    explicit Builder(size_t bytes_max) : bytes_(bytes_max), end_(bytes_.data()) {}
+    explicit Builder(size_t bytes_max)
+        : bytes_(bytes_max + sizeof(uint64_t)), end_(bytes_.data()) {}
 
     void Add(const Element& element);
     // These two return the position of the next element.
@@ -75,7 +77,10 @@ class ElementPack {
     ElementPack Finish() const;
 
    private:
-    absl::FixedArray<uint8_t, 1024> bytes_;
+    void AddInteger(int64_t value);
+
+    // It has room for one more word, because AddInteger stores whole ones.
+    absl::FixedArray<uint8_t, 2048> bytes_;
     uint8_t* end_;
     uint32_t count_ = 0;
   };
@@ -214,7 +219,8 @@ inline ListpackPos ElementPack::Builder::AddFromListpack(ListpackPos at) {
     CopyShort(at + 1, length, head + 1);
     return at + length + 2;
   }
-  Add(Element(ListpackView::Get(at)));
+  const ListpackValue value = ListpackView::Get(at);
+  value.is_integer() ? AddInteger(value.integer) : Add(Element(value));
   return at + ListpackView::ElementSize(at);
 }
 

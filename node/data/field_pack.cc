@@ -16,14 +16,9 @@ FieldPack::FieldPack(const ListpackView& listpack, SharedNames* shared) {
     NameList* list = &shared->root();
     values.Add(Element(list));
     for (ListpackPos at = first; at != end && list != nullptr;) {
-      // Only a listpack's short strings, which have a head and a tail of one byte, can be shared.
-      if ((*at & 0xc0) != 0x80) {
-        list = nullptr;
-        break;
-      }
-      const std::string_view name(reinterpret_cast<const char*>(at + 1), *at & 0x3f);
-      list = shared->Extend(*list, name);
-      at = values.AddFromListpack(at + name.size() + 2);
+      const ListpackValue name = ListpackView::Get(at);
+      list = name.is_integer() ? nullptr : shared->Extend(*list, {name.text, name.length});
+      at = values.AddFromListpack(at + ListpackView::ElementSize(at));
     }
     if (list != nullptr) {
       list->Retain();

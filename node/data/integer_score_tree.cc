@@ -42,6 +42,12 @@ void IntegerScoreTree::Node::Summarise() {
 IntegerScoreTree::IntegerScoreTree(const IntegerScoreTree& other)
     : root_(other.root_), bytes_(root_.AllBytes()) {}
 
+IntegerScoreTree::IntegerScoreTree(IntegerScores members) : bytes_(members.MemoryUsage()) {
+  root_.scores = std::move(members);
+  root_.Summarise();
+  SplitRoot();
+}
+
 IntegerScore IntegerScoreTree::At(uint64_t rank) const {
   const Node* node = &root_;
   while (!node->is_leaf()) node = &node->children[node->ChildAt(&rank)];
@@ -94,7 +100,7 @@ void IntegerScoreTree::Regroup(Node& parent, size_t at, size_t old_count) {
   const size_t items = rows.size() + children.size();
   const size_t new_count = (items + items_max - 1) / items_max;
   const auto place = siblings.begin() + static_cast<ptrdiff_t>(at);
-  if (new_count > old_count) siblings.emplace(place);
+  if (new_count > old_count) siblings.insert(place, new_count - old_count, Node());
   if (new_count < old_count) siblings.erase(place);
   for (size_t i = 0; i < new_count; ++i) {
     const size_t begin = items * i / new_count;
@@ -127,14 +133,19 @@ void IntegerScoreTree::InsertBelow(Node& node, const IntegerScore& added) {
   if (child.items() > child.items_max()) Regroup(node, at, 1);
 }
 
+void IntegerScoreTree::SplitRoot() {
+  while (root_.items() > root_.items_max()) {
+    Node old_root = std::exchange(root_, Node());
+    root_.children.push_back(std::move(old_root));
+    root_.Summarise();
+    bytes_ += root_.OwnBytes();
+    Regroup(root_, 0, 1);
+  }
+}
+
 void IntegerScoreTree::Insert(const IntegerScore& added) {
   InsertBelow(root_, added);
-  if (root_.items() <= root_.items_max()) return;
-  Node old_root = std::exchange(root_, Node());
-  root_.children.push_back(std::move(old_root));
-  root_.Summarise();
-  bytes_ += root_.OwnBytes();
-  Regroup(root_, 0, 1);
+  SplitRoot();
 }
 
 void IntegerScoreTree::EraseBelow(Node& node, const IntegerScore& erased) {

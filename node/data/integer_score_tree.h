@@ -25,7 +25,10 @@ class IntegerScoreTree {
   using Visitor = absl::FunctionRef<void(const IntegerScore&)>;
 
   IntegerScoreTree() = default;
+  // REQUIRES: there is a member.
+  explicit IntegerScoreTree(IntegerScores members);
   IntegerScoreTree(const IntegerScoreTree& other);
+  IntegerScoreTree(IntegerScoreTree&&) = default;
   IntegerScoreTree& operator=(const IntegerScoreTree&) = delete;
 
   uint64_t size() const { return root_.members; }
@@ -79,6 +82,8 @@ class IntegerScoreTree {
   // Returns the node's height.
   static int Check(const Node& node);
   void InsertBelow(Node& node, const IntegerScore& added);
+  // Adds levels until the root is no longer too full.
+  void SplitRoot();
   void EraseBelow(Node& node, const IntegerScore& erased);
   // Deals the items of `old_count` children, from `at` on, evenly to as few nodes as hold them.
   void Regroup(Node& parent, size_t at, size_t old_count);

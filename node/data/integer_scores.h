@@ -40,6 +40,7 @@ class IntegerScores : private PackedRows<2> {
  public:
   using PackedRows::AppendTo;
   using PackedRows::Erase;
+  using PackedRows::HasRepeatedKey;
   using PackedRows::kSizeMax;
   using PackedRows::MemoryUsage;
   using PackedRows::PackedRows;

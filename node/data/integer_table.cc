@@ -1,6 +1,7 @@
 #include "node/data/integer_table.h"
 
 #include <bit>
+#include <numeric>
 
 #include "node/data/bit_reverse.h"
 #include "node/data/hash.h"
@@ -18,6 +19,28 @@ template <size_t kColumns>
 size_t IntegerTable<kColumns>::IndexOf(uint64_t hash) const {
   const size_t mask = std::bit_ceil(buckets_.size()) - 1;
   return hash & ((hash & mask) < buckets_.size() ? mask : mask >> 1);
+}
+
+template <size_t kColumns>
+auto IntegerTable<kColumns>::Of(std::span<const Row> rows, uint64_t seed)
+    -> std::optional<IntegerTable> {
+  IntegerTable table(seed);
+  table.size_ = rows.size();
+  table.buckets_.resize(rows.size() / kRowsPerBucket + 1);
+  // A counting sort by bucket. In the end, `starts` has where the rows of each bucket begin.
+  std::vector<uint32_t> starts(table.buckets_.size() + 1);
+  std::vector<uint64_t> hashes(rows.size());
+  for (size_t i = 0; i < rows.size(); ++i)
+    ++starts[table.IndexOf(hashes[i] = table.HashOf(rows[i][0]))];
+  std::partial_sum(starts.begin(), starts.end(), starts.begin());
+  std::vector<Row> sorted(rows.size());
+  for (size_t i = 0; i < rows.size(); ++i) sorted[--starts[table.IndexOf(hashes[i])]] = rows[i];
+  for (size_t index = 0; index < table.buckets_.size(); ++index) {
+    const std::span own(sorted.data() + starts[index], starts[index + 1] - starts[index]);
+    if (Bucket::HasRepeatedKey(own)) return std::nullopt;
+    table.Assign(index, own);
+  }
+  return table;
 }
 
 template <size_t kColumns>
@@ -64,7 +87,7 @@ auto IntegerTable<kColumns>::Erase(uint64_t key) -> std::optional<Row> {
 }
 
 template <size_t kColumns>
-void IntegerTable<kColumns>::Assign(size_t index, const typename Bucket::Rows& rows) {
+void IntegerTable<kColumns>::Assign(size_t index, std::span<const Row> rows) {
   bucket_bytes_ -= buckets_[index].MemoryUsage();
   buckets_[index] = Bucket(rows);
   bucket_bytes_ += buckets_[index].MemoryUsage();

@@ -14,6 +14,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
@@ -30,6 +31,8 @@ class IntegerTable {
   using Row = typename Bucket::Row;
 
   explicit IntegerTable(uint64_t seed) : seed_(seed), buckets_(1) {}
+  // A table of these rows, several times as fast as by Put(). Absent if a key is repeated.
+  static std::optional<IntegerTable> Of(std::span<const Row> rows, uint64_t seed);
 
   uint64_t size() const { return size_; }
   // The rows in no order. A bucket may be empty.
@@ -68,7 +71,7 @@ class IntegerTable {
 
   uint64_t HashOf(uint64_t key) const;
   size_t IndexOf(uint64_t hash) const;
-  void Assign(size_t index, const typename Bucket::Rows& rows);
+  void Assign(size_t index, std::span<const Row> rows);
   void Split();
   void MergeLast();
 

@@ -1,6 +1,7 @@
 #include "node/data/large_zset.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "node/data/listpack.h"
@@ -43,6 +44,18 @@ void LargeZset::Add(std::string_view name, double score) {
   if (const std::optional<int64_t> integer = IntegerFor(name))
     return PutInteger({*integer, score}, std::nullopt);
   AddText(texts_.KeyOf(name), score);
+}
+
+bool LargeZset::AddFirstIntegers(std::span<IntegerScore::Row> members) {
+  std::optional<IntegerTable<2>> by_member = IntegerTable<2>::Of(members, texts_.hash_seed());
+  if (!by_member.has_value()) return false;
+  // Files have them in descending order.
+  std::ranges::reverse(members);
+  if (!std::ranges::is_sorted(members, std::less<>(), &IntegerScore::Of))
+    std::ranges::sort(members, std::less<>(), &IntegerScore::Of);
+  integers_.reset(new Integers{*std::move(by_member), IntegerScoreTree(IntegerScores(members))});
+  expected_ -= std::min<uint64_t>(expected_, members.size());
+  return true;
 }
 
 void LargeZset::AddText(const ScoreSet::Key& key, double score) {

@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
@@ -54,6 +55,9 @@ class LargeZset {
   void Put(const Spot& spot, double score);
   // The same without a search. REQUIRES: the member is absent.
   void Add(std::string_view name, double score);
+  // Adds all at once, and reorders `members`. Adds none and returns false if one is repeated.
+  // REQUIRES: the set is empty; there are from 1 to IntegerScores::kSizeMax members.
+  bool AddFirstIntegers(std::span<IntegerScore::Row> members);
   // False if it is absent.
   bool Erase(std::string_view name);
 

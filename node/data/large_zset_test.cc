@@ -119,6 +119,21 @@ TEST(LargeZset, IntegersAloneAndWithTextsBehaveLikeTheModel) {
   EXPECT_EQ(set.zset.MemoryUsage(), LargeZset(1).MemoryUsage());
 }
 
+TEST(LargeZset, IntegersInAnyOrderCanBeAddedAtOnceUnlessOneIsRepeated) {
+  std::mt19937_64 random(1);
+  for (const int64_t count : {1, 128, 129, 4097, int{IntegerScores::kSizeMax}}) {
+    std::vector<IntegerScore::Row> members;
+    for (int64_t i = 0; i < count; ++i)
+      members.push_back(IntegerScore{i, LargeZsetScore(random)}.row());
+    LargeZset zset(1);
+    ASSERT_TRUE(zset.AddFirstIntegers(members));
+    zset.CheckInvariants();
+    EXPECT_EQ(zset.size(), members.size());
+    members[0][0] = members.back()[0];
+    EXPECT_EQ(LargeZset(1).AddFirstIntegers(members), count == 1);
+  }
+}
+
 TEST(LargeZset, AFirstTextMovesOnlyFewIntegersAndAScanMissesNone) {
   for (const uint64_t count : {LargeZset::kMovedIntegersMax, LargeZset::kMovedIntegersMax + 1}) {
     LargeZset zset(1);

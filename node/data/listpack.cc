@@ -35,6 +35,10 @@ size_t BacklengthSize(uint64_t size) {
 
 // Seven bits a byte, most significant first; all but the first have their top bit set.
 uint8_t* EncodeBacklength(uint64_t size, uint8_t* out) {
+  if (size <= 127) [[likely]] {
+    *out = static_cast<uint8_t>(size);
+    return out + 1;
+  }
   const size_t bytes = BacklengthSize(size);
   for (size_t i = bytes; i-- > 0;) {
     *out++ = static_cast<uint8_t>(((size >> (7 * i)) & 127) | (i + 1 == bytes ? 0 : 128));
@@ -74,7 +78,7 @@ size_t IntegerSize(int64_t value) {
   return 9;
 }
 
-uint8_t* EncodeInteger(int64_t value, uint8_t* out) {
+[[gnu::always_inline]] inline uint8_t* EncodeInteger(int64_t value, uint8_t* out) {
   const size_t size = IntegerSize(value);
   switch (size) {
     case 1:
@@ -85,19 +89,18 @@ uint8_t* EncodeInteger(int64_t value, uint8_t* out) {
       *out++ = static_cast<uint8_t>(value);
       return out;
     case 3:
-      *out++ = kInt16;
-      break;
+      *out = kInt16;
+      return StoreLittleEndian(static_cast<uint64_t>(value), 2, out + 1);
     case 4:
-      *out++ = kInt24;
-      break;
+      *out = kInt24;
+      return StoreLittleEndian(static_cast<uint64_t>(value), 3, out + 1);
     case 5:
-      *out++ = kInt32;
-      break;
-    case 9:
-      *out++ = kInt64;
-      break;
+      *out = kInt32;
+      return StoreLittleEndian(static_cast<uint64_t>(value), 4, out + 1);
+    default:
+      *out = kInt64;
+      return StoreLittleEndian(static_cast<uint64_t>(value), 8, out + 1);
   }
-  return StoreLittleEndian(static_cast<uint64_t>(value), static_cast<int>(size) - 1, out);
 }
 
 size_t StringSize(size_t length) {
@@ -157,6 +160,10 @@ inline size_t ValidElementSize(const uint8_t* at, const uint8_t* end) {
     const size_t body = *at - size_t{0x7f};
     return body < room && at[body] == body ? body + 1 : 0;
   }
+  if (*at >= kInt16 && *at <= kInt32) {
+    const size_t body = *at - kInt16 + size_t{3};
+    return body < room && at[body] == body ? body + 1 : 0;
+  }
   if (room < HeadSize(*at)) return 0;
   const size_t body = BodySize(at);
   if (body == 0) return 0;
@@ -176,11 +183,6 @@ bool MayBeInteger(std::string_view text) {
 }
 
 }  // namespace
-
-std::string_view ListpackValue::Text(ListpackText& scratch) const {
-  if (text != nullptr) return {text, length};
-  return {scratch.bytes, FormatInt64(integer, scratch.bytes)};
-}
 
 std::string ListpackValue::ToString() const {
   ListpackText scratch;
@@ -237,7 +239,7 @@ bool ListpackView::Valid(std::string_view raw, bool deep) {
   return told == kListpackCountUnknown || told == elements;
 }
 
-size_t ListpackView::ElementSize(ListpackPos at) {
+size_t ListpackView::RareElementSize(ListpackPos at) {
   const size_t body = BodySize(at);
   return body + BacklengthSize(body);
 }
@@ -255,34 +257,13 @@ size_t ListpackView::SizeBefore(ListpackPos at) {
   return body + (at - from);
 }
 
-ListpackValue ListpackView::Get(ListpackPos at) {
+ListpackValue ListpackView::GetRare(ListpackPos at) {
   const uint8_t head = *at;
-  const auto string = [at](size_t offset, size_t length) {
-    return ListpackValue{reinterpret_cast<const char*>(at + offset), static_cast<uint32_t>(length),
-                         0};
-  };
-  const auto integer = [](int64_t value) { return ListpackValue{nullptr, 0, value}; };
-  if (head < 0x80) return integer(head);
-  if (head < 0xc0) return string(1, head & 0x3f);
-  if (head < 0xe0) {
-    const int value = (head & 0x1f) << 8 | at[1];
-    return integer(value >= 4096 ? value - 8192 : value);
-  }
-  if (head < 0xf0) return string(2, (head & 0x0f) << 8 | at[1]);
-  switch (head) {
-    case kString32:
-      return string(5, ReadLittleEndian<uint32_t>(at + 1));
-    case kInt16:
-      return integer(ReadLittleEndian<int16_t>(at + 1));
-    case kInt24: {
-      const uint32_t low = at[1] | at[2] << 8 | at[3] << 16;
-      return integer(static_cast<int32_t>(low << 8) >> 8);
-    }
-    case kInt32:
-      return integer(ReadLittleEndian<int32_t>(at + 1));
-    default:
-      return integer(ReadLittleEndian<int64_t>(at + 1));
-  }
+  const auto* const bytes = reinterpret_cast<const char*>(at);
+  if (head == kString32) return {bytes + 5, ReadLittleEndian<uint32_t>(at + 1), 0};
+  if (head >= 0xe0) return {bytes + 2, static_cast<uint32_t>((head & 0x0f) << 8 | at[1]), 0};
+  const int value = (head & 0x1f) << 8 | at[1];
+  return {nullptr, 0, value >= 4096 ? value - 8192 : value};
 }
 
 ListpackPos ListpackView::Skip(ListpackPos at, uint32_t n) const {
@@ -351,16 +332,31 @@ Listpack::Listpack(std::string_view valid_bytes) {
   bytes_ = static_cast<uint8_t*>(bytes);
 }
 
+uint8_t* Listpack::Allocate(size_t element_bytes, size_t count) {
+  const size_t total = kListpackEmptySize + element_bytes;
+  auto* const bytes = static_cast<uint8_t*>(std::malloc(RoundToSizeClass(total)));
+  if (bytes == nullptr) throw std::bad_alloc();
+  bytes_ = bytes;
+  bytes[total - 1] = kEnd;
+  StoreLittleEndian(total, 4, bytes);
+  return StoreLittleEndian(std::min<size_t>(count, kListpackCountUnknown), 2, bytes + 4);
+}
+
 Listpack::Listpack(std::span<const ListpackItem> items) {
-  size_t total = kListpackEmptySize;
-  for (const ListpackItem& item : items) total += item.EncodedSize();
-  auto* out = static_cast<uint8_t*>(std::malloc(RoundToSizeClass(total)));
-  if (out == nullptr) throw std::bad_alloc();
-  bytes_ = out;
-  out = StoreLittleEndian(total, 4, out);
-  out = StoreLittleEndian(std::min<size_t>(items.size(), kListpackCountUnknown), 2, out);
+  size_t bytes = 0;
+  for (const ListpackItem& item : items) bytes += item.EncodedSize();
+  uint8_t* out = Allocate(bytes, items.size());
   for (const ListpackItem& item : items) out = item.Encode(out);
-  *out = kEnd;
+}
+
+Listpack::Listpack(std::span<const int64_t> integers) {
+  size_t bytes = 0;
+  for (const int64_t integer : integers) bytes += IntegerSize(integer) + 1;
+  uint8_t* out = Allocate(bytes, integers.size());
+  for (const int64_t integer : integers) {
+    uint8_t* const end = EncodeInteger(integer, out);
+    out = EncodeBacklength(end - out, end);
+  }
 }
 
 Listpack::~Listpack() { std::free(mutable_bytes()); }

@@ -69,7 +69,9 @@ struct ListpackValue {
 
   bool is_integer() const { return text == nullptr; }
   // The string, in `scratch` if it is an integer.
-  std::string_view Text(ListpackText& scratch) const;
+  std::string_view Text(ListpackText& scratch) const {
+    return is_integer() ? IntegerText(integer, scratch) : std::string_view(text, length);
+  }
   std::string ToString() const;
 };
 
@@ -142,9 +144,25 @@ class ListpackView {
   // The element `n` behind `at`; null past the end.
   ListpackPos Skip(ListpackPos at, uint32_t n) const;
 
-  static ListpackValue Get(ListpackPos at);
+  static ListpackValue Get(ListpackPos at) {
+    if (IsShortString(at)) return {reinterpret_cast<const char*>(at + 1), *at & 0x3fU, 0};
+    if (*at < 0x80) return {nullptr, 0, *at};
+    const size_t width = IntegerWidth(at);
+    if (width == 0) return GetRare(at);
+    // The word that ends with the integer lies within the listpack, because the header precedes it.
+    int64_t word;
+    std::memcpy(&word, at + 1 + width - sizeof(word), sizeof(word));
+    return {nullptr, 0, word >> (64 - 8 * width)};
+  }
   // Bytes of the element, all included.
-  static size_t ElementSize(ListpackPos at);
+  static size_t ElementSize(ListpackPos at) {
+    if (IsShortString(at)) return *at - size_t{0x80} + 2;
+    if (*at < 0x80) return 2;
+    const size_t width = IntegerWidth(at);
+    return width != 0 ? width + 2 : RareElementSize(at);
+  }
+  // True for a string of up to 63 bytes, whose first and last byte are not part of its text.
+  static bool IsShortString(ListpackPos at) { return (*at & 0xc0) == 0x80; }
 
   // First element that matches, from `from` (null: none) on; after each comparison `skip` elements
   // are passed by. Find(field, First(), 1) looks at the first of every pair.
@@ -158,6 +176,14 @@ class ListpackView {
 
  protected:
   static ListpackPos OrNull(ListpackPos at) { return *at == kEnd ? nullptr : at; }
+  // The bytes of an integer of 16 to 64 bits, else 0.
+  static size_t IntegerWidth(ListpackPos at) {
+    const unsigned index = *at - 0xf1U;
+    return index < 3 ? index + 2 : index == 3 ? 8 : 0;
+  }
+  // For a longer string, or an integer of 13 bits.
+  static ListpackValue GetRare(ListpackPos at);
+  static size_t RareElementSize(ListpackPos at);
   // Of the element that ends at `at`.
   static size_t SizeBefore(ListpackPos at);
   uint32_t HeaderCount() const {
@@ -178,6 +204,8 @@ class Listpack : public ListpackView {
   explicit Listpack(std::string_view valid_bytes);
   // REQUIRES: the result stays below kListpackBytesMax.
   explicit Listpack(std::span<const ListpackItem> items);
+  // The same for integers, and several times as fast.
+  explicit Listpack(std::span<const int64_t> integers);
   Listpack(const Listpack&) = delete;
   Listpack(Listpack&& other) noexcept : ListpackView(std::exchange(other.bytes_, nullptr)) {}
   Listpack& operator=(const Listpack&) = delete;
@@ -212,6 +240,8 @@ class Listpack : public ListpackView {
 
  private:
   uint8_t* mutable_bytes() { return const_cast<uint8_t*>(bytes_); }
+  // For a constructor. Returns where the elements go.
+  uint8_t* Allocate(size_t element_bytes, size_t count);
   // Makes old_bytes at `offset` new_bytes long, whatever they then contain.
   uint8_t* Resize(size_t offset, size_t old_bytes, size_t new_bytes);
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <bitset>
 #include <cstdlib>
 #include <new>
 
@@ -32,8 +33,9 @@ PackedRows<kColumns>::PackedRows(std::span<const Row> rows) {
     header.shifts[column] = static_cast<uint8_t>(std::max(0, shift - (spare_bits + 1) / 2));
     header.widths[column] = static_cast<uint8_t>(width);
   }
-  void* const memory =
-      std::malloc(RoundToSizeClass(kHeaderBytes + rows.size() * header.row_bytes()));
+  const size_t bytes = RoundToSizeClass(kHeaderBytes + rows.size() * header.row_bytes());
+  header.granules = static_cast<uint16_t>(bytes / kGranuleBytes);
+  void* const memory = std::malloc(bytes);
   CHECK(memory != nullptr);
   header_ = new (memory) Header(header);
   // A whole word is faster to store than a few bytes. The next cells overwrite its excess.
@@ -64,18 +66,26 @@ PackedRows<kColumns>::~PackedRows() {
 }
 
 template <size_t kColumns>
-size_t PackedRows<kColumns>::AllocationFor(uint32_t size) const {
-  return RoundToSizeClass(kHeaderBytes + size * row_bytes());
-}
-
-template <size_t kColumns>
-size_t PackedRows<kColumns>::MemoryUsage() const {
-  return size() == 0 ? 0 : AllocationFor(size());
+bool PackedRows<kColumns>::HasRepeatedKey(std::span<const Row> rows) {
+  // Only a key whose bit is already set needs a search.
+  constexpr int kFilterShift = 12;
+  constexpr uint64_t kGoldenRatio = 0x9e3779b97f4a7c15;
+  std::bitset<size_t{1} << kFilterShift> filter;
+  for (size_t i = 0; i < rows.size(); ++i) {
+    auto bit = filter[rows[i][0] * kGoldenRatio >> (64 - kFilterShift)];
+    const auto has_key = [&](const Row& earlier) { return earlier[0] == rows[i][0]; };
+    if (bit && std::ranges::any_of(rows.first(i), has_key)) return true;
+    bit = true;
+  }
+  return false;
 }
 
 template <size_t kColumns>
 void PackedRows<kColumns>::AppendTo(Rows* rows) const {
-  for (uint32_t index = 0; index < size(); ++index) rows->push_back(At(index));
+  const size_t old_size = rows->size();
+  rows->resize(old_size + size());
+  Row* __restrict const added = rows->data() + old_size;
+  for (uint32_t index = 0; index < size(); ++index) added[index] = At(index);
 }
 
 template <size_t kColumns>
@@ -142,11 +152,11 @@ void PackedRows<kColumns>::Store(uint32_t index, const Row& row) {
 
 template <size_t kColumns>
 void PackedRows<kColumns>::Resize(uint32_t size) {
-  const size_t old_bytes = MemoryUsage();
-  const size_t new_bytes = AllocationFor(size);
-  if (new_bytes != old_bytes) {
-    header_ = static_cast<Header*>(Reallocate(mutable_header(), old_bytes, new_bytes));
+  const size_t bytes = RoundToSizeClass(kHeaderBytes + size * row_bytes());
+  if (bytes != MemoryUsage()) {
+    header_ = static_cast<Header*>(Reallocate(mutable_header(), MemoryUsage(), bytes));
     CHECK(header_ != nullptr);
+    mutable_header()->granules = static_cast<uint16_t>(bytes / kGranuleBytes);
   }
   mutable_header()->size = static_cast<uint16_t>(size);
 }

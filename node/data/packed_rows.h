@@ -1,7 +1,7 @@
 // PackedRows: an array of rows of 64-bit cells, in one allocation. Each column stores only the
 // bytes in which its cells differ.
 //
-//   header: a base, a shift and a width for each column | rows (2)
+//   header: a base, a shift and a width for each column | rows (2) | allocation (2)
 //   row:    the stored bytes of each cell
 //
 // A cell equals `base ^ (stored << shift)`. So an id of nine digits takes four bytes, and a double
@@ -34,7 +34,7 @@ class PackedRows {
   // It holds the rows of the usual arrays without an allocation.
   using Rows = absl::InlinedVector<Row, 160>;
 
-  static constexpr uint32_t kSizeMax = UINT16_MAX;
+  static constexpr uint32_t kSizeMax = 1 << 15;
 
   PackedRows() = default;
   // REQUIRES: at most kSizeMax rows.
@@ -46,6 +46,9 @@ class PackedRows {
     return *this;
   }
   ~PackedRows();
+
+  // True if two rows have the same first cell. O(n) for up to some hundred rows, then O(n^2).
+  static bool HasRepeatedKey(std::span<const Row> rows);
 
   uint32_t size() const { return header_->size; }
   size_t row_bytes() const { return header_->row_bytes(); }
@@ -72,7 +75,7 @@ class PackedRows {
   void Erase(uint32_t index, uint32_t count = 1);
 
   // Bytes allocated.
-  size_t MemoryUsage() const;
+  size_t MemoryUsage() const { return header_->granules * kGranuleBytes; }
   // Defragmentation.
   void Relocate(MemoryMover& mover) {
     if (header_ != &kEmpty) header_ = mover.Move(mutable_header());
@@ -86,10 +89,13 @@ class PackedRows {
     std::array<uint8_t, kColumns> shifts = {};
     std::array<uint8_t, kColumns> widths = {};  // From 1 to 8.
     uint16_t size = 0;
+    uint16_t granules = 0;  // The size of the allocation.
   };
   static_assert(kColumns <= 2);
   // The rows begin in the header's padding.
-  static constexpr size_t kHeaderBytes = offsetof(Header, size) + sizeof(uint16_t);
+  static constexpr size_t kHeaderBytes = offsetof(Header, granules) + sizeof(uint16_t);
+  // Every size class is a multiple of it.
+  static constexpr size_t kGranuleBytes = 16;
   // All empty arrays share it.
   static constexpr Header kEmpty = {};
 
@@ -106,7 +112,6 @@ class PackedRows {
   }
   uint8_t* MutableRowAt(uint32_t index) { return const_cast<uint8_t*>(RowAt(index)); }
   Header* mutable_header() { return const_cast<Header*>(header_); }
-  size_t AllocationFor(uint32_t size) const;
   // The bits to store for a cell. Absent if they do not fit the column.
   std::optional<uint64_t> Narrow(size_t column, uint64_t cell) const;
   bool Fits(const Row& row) const;

@@ -50,9 +50,7 @@ bool SharedNames::CountRequest(uint64_t fingerprint) {
 
 NameList* SharedNames::FindOrCreate(NameList& parent, std::string_view name) {
   const ElementPack::Element element(name);
-  if (!element.is_short_string() || name.size() > NameList::kNameBytesMax ||
-      parent.names_.count() == NameList::kNamesMax)
-    return nullptr;
+  if (!element.is_short_string() || parent.names_.count() == NameList::kNamesMax) return nullptr;
   const uint64_t fingerprint = HashBytes(name, parent.fingerprint_);
   if (const auto known = by_fingerprint_.find(fingerprint); known != by_fingerprint_.end()) {
     // Of two lists with one fingerprint, only the first is shared.

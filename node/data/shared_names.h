@@ -15,6 +15,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <cstring>
 #include <string_view>
 #include <vector>
 
@@ -27,7 +28,6 @@ namespace slotmesh::node {
 class NameList {
  public:
   static constexpr uint32_t kNamesMax = 128;
-  static constexpr size_t kNameBytesMax = 63;
 
   NameList(const NameList&) = delete;
   NameList& operator=(const NameList&) = delete;
@@ -36,7 +36,7 @@ class NameList {
   const ElementPack& names() const { return names_; }
   // The child that was last asked for, if it adds this name. Otherwise null.
   NameList* RecentChild(std::string_view name) const {
-    return recent_child_ != nullptr && recent_child_->last_name_ == name ? recent_child_ : nullptr;
+    return recent_child_ != nullptr && recent_child_->EndsWith(name) ? recent_child_ : nullptr;
   }
 
   void Retain() { references_.fetch_add(1, std::memory_order_relaxed); }
@@ -49,6 +49,19 @@ class NameList {
   NameList(NameList& parent, std::string_view name, uint64_t fingerprint);
   ~NameList() = default;
 
+  // Two overlapping words compare the usual name in less time than a call of memcmp takes.
+  template <typename Word>
+  static bool HaveEqualEnds(std::string_view a, std::string_view b) {
+    const size_t last = a.size() - sizeof(Word);
+    return std::memcmp(a.data(), b.data(), sizeof(Word)) == 0 &&
+           std::memcmp(a.data() + last, b.data() + last, sizeof(Word)) == 0;
+  }
+  bool EndsWith(std::string_view name) const {
+    if (name.size() != last_name_.size()) return false;
+    if (name.size() < 4 || name.size() > 16) return name == last_name_;
+    return name.size() < 8 ? HaveEqualEnds<uint32_t>(name, last_name_)
+                           : HaveEqualEnds<uint64_t>(name, last_name_);
+  }
   size_t MemoryUsage() const;
 
   std::atomic<uint64_t> references_ = 1;

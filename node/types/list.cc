@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/container/fixed_array.h"
 #include "absl/container/inlined_vector.h"
 #include "slots/base/check.h"
 
@@ -15,11 +16,13 @@ constexpr size_t kListpackIntegerBytesMax = 10;
 // Absent if an element is no integer, or if the listpack takes less room.
 std::optional<PackedRows<1>> AsPackedIntegers(const ListpackView& elements) {
   if (elements.count() > List::kIntegersMax) return std::nullopt;
-  PackedRows<1>::Rows rows;
-  for (ListpackPos at = elements.First(); at != nullptr; at = elements.Next(at)) {
+  absl::FixedArray<PackedRows<1>::Row, List::kIntegersMax> rows(elements.count());
+  ListpackPos at = elements.First();
+  for (PackedRows<1>::Row& row : rows) {
     const ListpackValue element = ListpackView::Get(at);
     if (!element.is_integer()) return std::nullopt;
-    rows.push_back({static_cast<uint64_t>(element.integer)});
+    row = {static_cast<uint64_t>(element.integer)};
+    at += ListpackView::ElementSize(at);
   }
   PackedRows<1> integers(rows);
   if (integers.size() * integers.row_bytes() > elements.size_bytes()) return std::nullopt;
@@ -41,10 +44,10 @@ void List::Release() {
 
 ListpackView List::AsListpack(std::optional<Listpack>& scratch) const {
   if (form() == Form::kListpack) return listpack();
-  absl::InlinedVector<ListpackItem, kIntegersMax> items;
-  for (uint64_t index = 0, end = size(); index < end; ++index)
-    items.emplace_back(IntegerAt(index).integer);
-  return scratch.emplace(items);
+  absl::FixedArray<int64_t, kIntegersMax> elements(size());
+  for (size_t index = 0; index < elements.size(); ++index)
+    elements[index] = IntegerAt(index).integer;
+  return scratch.emplace(std::span<const int64_t>(elements));
 }
 
 void List::ConvertToListpack() {

@@ -166,7 +166,7 @@ bool Set::SmallContains(std::string_view member) const {
 bool Set::Contains(int64_t member) const {
   if (form() == Form::kTable) return table().Contains(member);
   if (form() == Form::kIntset) return intset()->Contains(member);
-  return pack()->Find(ElementPack::Element(ListpackValue{nullptr, 0, member})).at != nullptr;
+  return pack()->Find(ElementPack::Element(member)).at != nullptr;
 }
 
 // --- Adding ---

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "absl/container/inlined_vector.h"
+#include "absl/container/fixed_array.h"
 #include "node/resp/numbers.h"
 #include "slots/base/check.h"
 
@@ -19,12 +19,16 @@ double ScoreAt(ListpackPos at) {
   return ParseDouble({value.text, value.length}).value_or(0);
 }
 
+bool IsInteger(double score) {
+  constexpr double kIntegerMax = 0x1p62;
+  return std::abs(score) <= kIntegerMax && score == std::trunc(score);
+}
+
 // A score as the small form keeps it: an integer (which has no -0) or text.
 class PackedScore {
  public:
   explicit PackedScore(double score) {
-    constexpr double kIntegerMax = 0x1p62;
-    if (std::abs(score) <= kIntegerMax && score == std::trunc(score)) {
+    if (IsInteger(score)) {
       item_ = ListpackItem(static_cast<int64_t>(score));
     } else {
       item_ = ListpackItem(std::string_view(text_, FormatDouble(score, text_)));
@@ -43,9 +47,9 @@ bool HasRoomFor(const Listpack& members, std::string_view name) {
   return members.CanGrow(name.size() + kDoubleTextMax + 2 * kListpackOverheadMax);
 }
 
-void InsertBefore(Listpack& members, ListpackPos at, std::string_view name, double score) {
+void InsertBefore(Listpack& members, ListpackPos at, const ListpackItem& name, double score) {
   const PackedScore packed(score);
-  const ListpackItem items[] = {ListpackItem(name), packed.item()};
+  const ListpackItem items[] = {name, packed.item()};
   members.Splice(at, 0, items);
 }
 
@@ -59,18 +63,18 @@ size_t ListpackBytesOf(const IntegerScore& member) {
 }
 
 Listpack ListpackOf(const IntegerScores& members) {
-  // A few members at a time need no allocation for their items.
-  constexpr uint32_t kAtOnce = 64;
-  Listpack listpack;
-  for (uint32_t first = 0; first < members.size(); first += kAtOnce) {
-    std::optional<PackedScore> scores[kAtOnce];
-    absl::InlinedVector<ListpackItem, size_t{2} * kAtOnce> items;
-    for (uint32_t i = 0; i < kAtOnce && first + i < members.size(); ++i) {
-      const IntegerScore member = members.At(first + i);
-      items.emplace_back(member.member);
-      items.push_back(scores[i].emplace(member.score).item());
-    }
-    listpack.Splice(listpack.end(), 0, items);
+  absl::FixedArray<int64_t, 256> integers(size_t{2} * members.size());
+  uint32_t rank = 0;
+  for (; rank < members.size() && IsInteger(members.At(rank).score); ++rank) {
+    const IntegerScore member = members.At(rank);
+    integers[size_t{2} * rank] = member.member;
+    integers[size_t{2} * rank + 1] = static_cast<int64_t>(member.score);
+  }
+  Listpack listpack(std::span<const int64_t>(integers.data(), size_t{2} * rank));
+  // The first score that needs a text ends the fast path.
+  for (; rank < members.size(); ++rank) {
+    const IntegerScore member = members.At(rank);
+    InsertBefore(listpack, listpack.end(), member.member, member.score);
   }
   return listpack;
 }
@@ -145,7 +149,7 @@ void Zset::Insert(const Spot& spot, double score, const TypeSettings& settings) 
   if (!is_small()) return large().Put(spot.large_, score);
   if (size() < settings.zset_max_listpack_entries &&
       name.size() <= settings.zset_max_listpack_value) {
-    if (spot.large_.integer.has_value() && size() < IntegerScores::kSizeMax)
+    if (spot.large_.integer.has_value() && size() < kSmallIntegersMax)
       return InsertInteger({*spot.large_.integer, score});
     ConvertToListpack();
     if (HasRoomFor(*Read<Listpack>(), name)) return InsertIntoListpack(name, score);
@@ -166,8 +170,7 @@ void Zset::Put(std::string_view name, double score, const TypeSettings& settings
 void Zset::Append(std::string_view name, double score, const TypeSettings& settings) {
   if (form() == Form::kIntegers) {
     const std::optional<int64_t> integer = AsInteger(name);
-    if (integer.has_value() && size() < IntegerScores::kSizeMax)
-      return InsertInteger({*integer, score});
+    if (integer.has_value() && size() < kSmallIntegersMax) return InsertInteger({*integer, score});
     ConvertToListpack();
   }
   if (is_small() && !HasRoomFor(*Read<Listpack>(), name)) Enlarge(settings.hash_seed);
@@ -217,7 +220,7 @@ void Zset::InsertIntoListpack(std::string_view name, double score) {
 // Does nothing to a listpack. REQUIRES: is_small().
 void Zset::ConvertToListpack() {
   if (form() == Form::kListpack) return;
-  Listpack members = size() == 0 ? Listpack() : ListpackOf(*integers());
+  Listpack members = ListpackOf(*integers());
   Release();
   Emplace<Listpack>(Form::kListpack, std::move(members));
 }

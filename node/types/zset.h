@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
@@ -65,6 +66,8 @@ struct RankInterval {
 class Zset final : public CompactObject {
  public:
   static constexpr ValueKind kKind = ValueKind::kZset;
+  // More members than these are a listpack, if the directive allows that many.
+  static constexpr uint32_t kSmallIntegersMax = 1024;
   using VisitMember = absl::FunctionRef<void(std::string_view member, double score)>;
 
   // A member that was looked for.
@@ -105,6 +108,10 @@ class Zset final : public CompactObject {
   // Adds a member without searching for its name. REQUIRES: the name is absent; the member sorts
   // after all others; the constructor was given the final number of members and the longest name.
   void Append(std::string_view name, double score, const TypeSettings& settings);
+  // See LargeZset::AddFirstIntegers. REQUIRES: !is_small().
+  bool AddFirstIntegers(std::span<IntegerScore::Row> members) {
+    return large().AddFirstIntegers(members);
+  }
   // False if it is absent.
   bool Remove(std::string_view name);
 

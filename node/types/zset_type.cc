@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
-#include "absl/container/flat_hash_set.h"
 #include "node/codec/rdb_writer.h"
 #include "node/data/listpack_repeats.h"
 #include "node/data/ziplist_reader.h"
@@ -109,6 +109,7 @@ bool ReadScore(RdbType form, RdbReader& reader, double* score) {
   return !std::isnan(*score) || reader.Fail("a score is not a number");
 }
 
+constexpr const char* kScoredTwice = "a member stands twice";
 constexpr const char* kEmptyZset = "an empty sorted set";
 
 // Members one by one, in any order, behind their number.
@@ -121,7 +122,7 @@ class ScoresLoader final : public ValueLoader {
     for (; left_ > 0 && !part.at_end(); --left_) {
       if (!AddMember(part)) return false;
     }
-    return true;
+    return AddFirstIntegers(part);
   }
   bool complete() const override { return zset_ != nullptr && left_ == 0; }
   Object* Release() override { return zset_.release(); }
@@ -132,6 +133,7 @@ class ScoresLoader final : public ValueLoader {
     if (left_ == 0) return part.FailEmpty(kEmptyZset);
     zset_ = std::make_unique<Zset>(settings_, left_, 0);
     zset_->Reserve(left_);
+    is_collecting_ = !zset_->is_small();
     return true;
   }
 
@@ -139,16 +141,33 @@ class ScoresLoader final : public ValueLoader {
     std::string_view member;
     double score;
     if (!part.String(&member, &scratch_) || !ReadScore(form_, part, &score)) return false;
+    if (is_collecting_) {
+      const std::optional<int64_t> integer = AsInteger(member);
+      if (integer.has_value() && first_integers_.size() < IntegerScores::kSizeMax) {
+        first_integers_.push_back(IntegerScore{*integer, score}.row());
+        return true;
+      }
+      if (!AddFirstIntegers(part)) return false;
+    }
     const Zset::Spot spot = zset_->Find(member);
-    if (spot.found()) return part.Fail("a member stands twice");
+    if (spot.found()) return part.Fail(kScoredTwice);
     zset_->Insert(spot, score, settings_);
     return true;
+  }
+
+  bool AddFirstIntegers(RdbReader& part) {
+    is_collecting_ = false;
+    std::vector<IntegerScore::Row> members = std::exchange(first_integers_, {});
+    return members.empty() || zset_->AddFirstIntegers(members) || part.Fail(kScoredTwice);
   }
 
   const RdbType form_;
   const TypeSettings& settings_;
   std::unique_ptr<Zset> zset_;
   uint64_t left_ = 0;
+  // The integers at the start of a large set are added together, which is faster.
+  bool is_collecting_ = false;
+  std::vector<IntegerScore::Row> first_integers_;
   std::string scratch_;
 };
 
@@ -160,7 +179,7 @@ std::optional<double> ScoreIn(ListpackPos at) {
 
 // Absent unless a valid listpack is a sorted set of integers, and larger than the result.
 std::optional<IntegerScores> AsIntegerScores(const ListpackView& pairs) {
-  if (pairs.count() % 2 != 0 || pairs.count() / 2 > IntegerScores::kSizeMax) return std::nullopt;
+  if (pairs.count() % 2 != 0 || pairs.count() / 2 > Zset::kSmallIntegersMax) return std::nullopt;
   IntegerScores::Rows rows;
   for (ListpackPos at = pairs.First(); at != nullptr; at = pairs.Next(at)) {
     const ListpackValue name = ListpackView::Get(at);
@@ -171,10 +190,7 @@ std::optional<IntegerScores> AsIntegerScores(const ListpackView& pairs) {
     if (!rows.empty() && !(IntegerScore::Of(rows.back()) < member)) return std::nullopt;
     rows.push_back(member.row());
   }
-  absl::flat_hash_set<uint64_t> seen(rows.size());
-  for (const IntegerScore::Row& row : rows) {
-    if (!seen.insert(row[0]).second) return std::nullopt;
-  }
+  if (IntegerScores::HasRepeatedKey(rows)) return std::nullopt;
   IntegerScores members(rows);
   if (members.size() * members.row_bytes() > pairs.size_bytes()) return std::nullopt;
   return members;

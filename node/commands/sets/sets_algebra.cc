@@ -204,12 +204,12 @@ Sets DistinctBySize(std::span<const Set* const> all) {
 template <typename Counts>
 uint64_t CountDistinct(std::span<const Set* const> sets, uint64_t limit,
                        const TypeSettings& settings, Counts&& counts) {
-  Set seen(Set::Form::kTable, settings);
+  LargeSet seen(settings.hash_seed);
   uint64_t count = 0;
   for (size_t i = 0; i < sets.size() && count < limit; ++i) {
     const bool last = i + 1 == sets.size();
     sets[i]->ForEachStoredUntil([&](auto member) {
-      if (counts(member) && (last ? !seen.Contains(member) : seen.Add(member, settings))) ++count;
+      if (counts(member) && (last ? !seen.Contains(member) : seen.Add(member))) ++count;
       return count == limit;
     });
   }
@@ -335,12 +335,11 @@ void SUnion(CommandContext& ctx, Args args) {
   if (!FindSets(ctx, args.subspan(1), &sets)) return;
   if (AreIntsets(sets)) return ReplyIntegerSet(ctx.reply(), UniteIntsets(sets));
   SetReply reply(ctx.reply());
-  const TypeSettings& settings = ctx.engine().type_settings;
-  Set seen(Set::Form::kTable, settings);
+  LargeSet seen(ctx.engine().type_settings.hash_seed);
   for (const Set* set : sets) {
     if (set == nullptr) continue;
     set->ForEachStoredUntil([&](auto member) {
-      if (sets.size() == 1 || seen.Add(member, settings)) reply.Add(member);
+      if (sets.size() == 1 || seen.Add(member)) reply.Add(member);
       return false;
     });
   }
