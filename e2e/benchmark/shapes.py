@@ -109,7 +109,8 @@ SHAPES = (
     Shape("hash with a text of 200 bytes", "post", 50_000, "HSET", _post),
     Shape("counter with an expiry", "rate:api:requests", 100_000, "SET",
           lambda c: [(c.randrange(1000), "EX", 3600)], takes_many=False),
-    Shape("session of 300 bytes", "session", 50_000, "SET",
+    # Its key is as long as one with a token of 32 characters.
+    Shape("session of 300 bytes", "session:" + "t" * 23, 50_000, "SET",
           lambda c: [(_text(c, 300), "EX", 3600)], takes_many=False),
     Shape("record of six texts", "user", 50_000, "HSET", _profile),
     Shape("record of seven, mostly numbers", "order", 50_000, "HSET", _order),

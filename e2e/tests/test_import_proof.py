@@ -109,6 +109,21 @@ class VerifiedImportTest(ProofCase):
             self.expect(0, "15000 keys", command, "--replace")
         self.assertEqual(self.new.call("DBSIZE"), 15_000)
 
+    def test_data_that_shrinks_here_is_not_refused(self) -> None:
+        fills = ("for i = 1, 400 do for j = 1, 1000 do redis.call('SADD', i, i * j) end end",
+                 "for i = 1, 40000 do for j = 1, 10 do "
+                 "redis.call('HSET', i, ('n'):rep(50) .. j, j) end end")
+        sources = (self.old.address, f"{self.old.folder}/dump.rdb")
+        for script, source, options in zip(fills, sources, (["--once"], []), strict=True):
+            for node in (self.old, self.new):
+                node.call("FLUSHALL", "SYNC")
+            self.old.call("EVAL", script, 0)
+            self.old.call("SAVE")
+            leave_room(self.new, int(self.old.info("memory")["used_memory_dataset"]) * 35 // 100)
+            self.sides[0] = source
+            self.assertNotIn(FORECAST, self.expect(0, "", "import", *options))
+            self.assertEqual(self.new.call("DBSIZE"), self.old.call("DBSIZE"))
+
     def test_unforeseen_evictions_fail_the_import_unless_info_is_denied(self) -> None:
         self.old.call("DEBUG", "POPULATE", 10_000, "key", 2000)
         leave_room(self.new, 15_000_000)

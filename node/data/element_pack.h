@@ -209,7 +209,7 @@ class ElementPack {
 // The next two functions are inline, because loading and saving convert every small hash on the
 // engine thread. A short string skips the general path in both.
 
-inline ListpackPos ElementPack::Builder::AddFromListpack(ListpackPos at) {
+[[gnu::always_inline]] inline ListpackPos ElementPack::Builder::AddFromListpack(ListpackPos at) {
   const unsigned length = *at ^ 0x80U;
   if (length >= 1 && length <= kOneByteLengthMax && at[1] > '9') [[likely]] {
     uint8_t* const head = end_;
@@ -224,7 +224,7 @@ inline ListpackPos ElementPack::Builder::AddFromListpack(ListpackPos at) {
   return at + ListpackView::ElementSize(at);
 }
 
-inline uint8_t* ElementPack::CopyToListpack(Position& at, uint8_t* out) {
+[[gnu::always_inline]] inline uint8_t* ElementPack::CopyToListpack(Position& at, uint8_t* out) {
   const uint8_t length = *at;
   if (length > kOneByteLengthMax) {
     Position next = at;  // Only this copy needs an address, so `at` can stay in a register.

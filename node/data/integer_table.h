@@ -85,17 +85,28 @@ extern template class IntegerTable<1>;
 extern template class IntegerTable<2>;
 
 // One step of a scan that runs through an IntegerTable, which may be null, and then through a
-// HashTable. The cursor's lowest bit tells the two apart. Members may move from the first table to
-// the second between two steps.
-template <size_t kColumns, typename VisitRow, typename ScanSecond>
-uint64_t ScanBothTables(uint64_t cursor, const IntegerTable<kColumns>* first, VisitRow visit_row,
-                        ScanSecond scan_second) {
-  const bool in_second = (cursor & 1) != 0;
-  if (!in_second && first != nullptr) {
-    if (const uint64_t next = first->Scan(cursor >> 1, visit_row); next != 0) return next << 1;
+// HashTable. Between two steps, the integers may move from one table to the other. They also may be
+// in the other table on a replica that takes the cursor over.
+template <size_t kColumns, typename VisitRow, typename ScanTexts>
+uint64_t ScanBothTables(uint64_t cursor, const IntegerTable<kColumns>* integers, VisitRow visit_row,
+                        ScanTexts scan_texts) {
+  // The lowest bits of a cursor. The others are a cursor of the table.
+  constexpr int kPhaseBits = 2;
+  constexpr uint64_t kInIntegers = 0;
+  constexpr uint64_t kAfterIntegers = 1;
+  constexpr uint64_t kWithoutIntegers = 2;
+  uint64_t phase = cursor % (1 << kPhaseBits);
+  uint64_t at = cursor >> kPhaseBits;
+  if (integers != nullptr && phase != kAfterIntegers) {
+    at = integers->Scan(phase == kInIntegers ? at : 0, visit_row);
+    if (at != 0) return at << kPhaseBits | kInIntegers;
+    phase = kAfterIntegers;
+  } else if (phase == kInIntegers) {
+    at = 0;
+    phase = kWithoutIntegers;
   }
-  const uint64_t next = scan_second(in_second ? cursor >> 1 : 0);
-  return next == 0 ? 0 : next << 1 | 1;
+  at = scan_texts(at);
+  return at == 0 ? 0 : at << kPhaseBits | phase;
 }
 
 }  // namespace slotmesh::node

@@ -1,5 +1,6 @@
 #include "node/data/large_set.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -35,6 +36,14 @@ bool LargeSet::Add(std::string_view member) {
   if (texts_.Find(hash, member)) return false;
   if (expected_ > 0) texts_.Reserve(texts_.size() + std::exchange(expected_, 0));
   texts_.Add(hash, member);
+  return true;
+}
+
+bool LargeSet::AddFirstIntegers(std::span<const PackedRows<1>::Row> members) {
+  std::optional<IntegerTable<1>> table = IntegerTable<1>::Of(members, texts_.seed());
+  if (!table.has_value()) return false;
+  integers_ = std::make_unique<IntegerTable<1>>(*std::move(table));
+  expected_ -= std::min<uint64_t>(expected_, members.size());
   return true;
 }
 

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 
 #include "absl/functional/function_ref.h"
@@ -45,6 +46,9 @@ class LargeSet {
   // These two return false if the member was there.
   bool Add(std::string_view member);
   bool Add(int64_t member);
+  // Adds all at once, which is faster. Adds none and returns false if one is repeated. REQUIRES:
+  // the set is empty, and there is a member.
+  bool AddFirstIntegers(std::span<const PackedRows<1>::Row> members);
   // False if it was not there.
   bool Remove(std::string_view member);
 

@@ -153,6 +153,21 @@ TEST(LargeZset, AFirstTextMovesOnlyFewIntegersAndAScanMissesNone) {
   }
 }
 
+TEST(LargeZset, AScanMissesNothingOnACopyThatKeepsItsIntegersElsewhere) {
+  LargeZset original(1);
+  LargeZset copy(1);
+  std::set<std::string> missing;
+  original.Add("text", 0);
+  for (int i = 0; i < 500; ++i) {
+    original.Add(*missing.insert(std::to_string(i)).first, 0);
+    copy.Add(std::to_string(i), 0);
+  }
+  original.Erase("text");
+  const auto visit = [&](std::string_view name, double) { missing.erase(std::string(name)); };
+  for (uint64_t cursor = original.Scan(0, visit); cursor != 0;) cursor = copy.Scan(cursor, visit);
+  EXPECT_EQ(missing.size(), 0U);
+}
+
 TEST(LargeZset, AnIdWithAUnixTimeTakesUnderTwentyBytes) {
   constexpr int kIds = 20'000;
   LargeZset zset(1);

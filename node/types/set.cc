@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "node/codec/rdb_writer.h"
@@ -126,7 +127,6 @@ Set* Set::FromIntegers(std::span<const int64_t> integers, const TypeSettings& se
     return set;
   }
   auto* set = new Set(Form::kTable, settings);
-  set->Reserve(integers.size());
   for (const int64_t integer : integers) set->table().Add(integer);
   return set;
 }
@@ -361,16 +361,30 @@ class MembersLoader final : public ValueLoader {
       if (!part.Length(&left_)) return false;
       if (left_ == 0) return part.FailEmpty(kNoMembers);
     }
+    // The integers at the start of a large set are added together, which is faster.
+    std::vector<PackedRows<1>::Row> first_integers;
+    bool is_collecting = false;
+    const auto add_collected = [&] {
+      return !std::exchange(is_collecting, false) || first_integers.empty() ||
+             set_->AddFirstIntegers(first_integers) || part.Fail(kMemberTwice);
+    };
     std::string_view member;
     for (; left_ > 0 && !part.at_end(); --left_) {
       if (!part.String(&member, &scratch_)) return false;
       if (set_ == nullptr) {
         set_.reset(Set::NewFor(member, left_, settings_));
         set_->Reserve(left_);
+        is_collecting = set_->form() == Set::Form::kTable;
       }
+      const std::optional<int64_t> integer = is_collecting ? AsInteger(member) : std::nullopt;
+      if (integer.has_value() && first_integers.size() < PackedRows<1>::kSizeMax) {
+        first_integers.push_back({static_cast<uint64_t>(*integer)});
+        continue;
+      }
+      if (!add_collected()) return false;
       if (!set_->Add(member, settings_)) return part.Fail(kMemberTwice);
     }
-    return true;
+    return add_collected();
   }
   bool complete() const override { return begun_ && left_ == 0; }
   Object* Release() override { return set_.release(); }

@@ -68,6 +68,10 @@ class Set : public CompactObject {
   // False if it was there.
   bool Add(std::string_view member, const TypeSettings& settings);
   bool Add(int64_t member, const TypeSettings& settings);
+  // See LargeSet::AddFirstIntegers. REQUIRES: form() is kTable.
+  bool AddFirstIntegers(std::span<const PackedRows<1>::Row> members) {
+    return table().AddFirstIntegers(members);
+  }
   // False if it was not there.
   bool Remove(std::string_view member);
   // Integers alone become an intset, from whatever form, if their number allows that.

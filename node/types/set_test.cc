@@ -120,6 +120,23 @@ TEST(SetTest, AgreesWithStdSetInEveryForm) {
   }
 }
 
+TEST(SetTest, ALargeSetOfIntegersLoadsUnlessOneIsRepeated) {
+  // A repeat among the integers that are added together, one behind them, and none.
+  for (const auto& [count, last] : {std::pair(600, "7"), {40'000, "7"}, {40'000, "text"}}) {
+    std::string bytes;
+    RdbWriter writer(&bytes);
+    writer.Length(count + 1);
+    for (int i = 0; i < count; ++i) writer.IntegerString(i);
+    writer.String(last);
+    const absl::StatusOr<Object*> loaded = LoadedSet(RdbType::kSet, bytes, {});
+    ASSERT_EQ(loaded.ok(), std::string_view(last) == "text");
+    if (!loaded.ok()) continue;
+    const SetPtr set(static_cast<Set*>(*loaded));
+    set->CheckInvariants();
+    EXPECT_EQ(set->size(), count + 1U);
+  }
+}
+
 TEST(SetTest, EveryMemberIsAsLikelyAsAnyOther) {
   std::mt19937_64 random(5);
   for (const int size : {20, 100, 1000}) {
