@@ -76,7 +76,7 @@ inline uint32_t ReadLength(const uint8_t*& at) {
 }
 
 // Reads the integer whose head is at `at`, and advances `at` past it.
-inline int64_t ReadInteger(const uint8_t*& at) {
+inline int64_t ReadPackedInteger(const uint8_t*& at) {
   const bool is_negative = *at >= kNegativeHeads[0].first;
   const IntegerHead head = kIntegerHeads[*at];
   uint64_t bits = head.high_bits;
@@ -218,7 +218,7 @@ uint8_t* ElementPack::Resize(Position from, Position to, size_t size, uint32_t c
 }
 
 ListpackValue ElementPack::ReadValue(Position& at) {
-  if (*at >= kFirstIntegerHead) return {nullptr, 0, ReadInteger(at)};
+  if (*at >= kFirstIntegerHead) return {nullptr, 0, ReadPackedInteger(at)};
   const uint8_t head = *at++;
   const uint32_t length = head == kLongString ? ReadLength(at) : head;
   return {reinterpret_cast<const char*>(std::exchange(at, at + length)), length, 0};

@@ -46,7 +46,7 @@ class FieldPack {
 
   bool shares_names() const { return names() != nullptr; }
   uint32_t count() const { return shares_names() ? elements_.count() - 1 : elements_.count() / 2; }
-  // Of the values and the pack's own names.
+  // The bytes of the values and of the pack's own names.
   size_t size_bytes() const { return elements_.size_bytes(); }
 
   bool Contains(std::string_view field) const;

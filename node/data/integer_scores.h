@@ -42,6 +42,7 @@ class IntegerScores : private PackedRows<2> {
   using PackedRows::Erase;
   using PackedRows::HasRepeatedKey;
   using PackedRows::kSizeMax;
+  using PackedRows::kWorthwhileSize;
   using PackedRows::MemoryUsage;
   using PackedRows::PackedRows;
   using PackedRows::Relocate;

@@ -161,8 +161,6 @@ class ListpackView {
     const size_t width = IntegerWidth(at);
     return width != 0 ? width + 2 : RareElementSize(at);
   }
-  // True for a string of up to 63 bytes, whose first and last byte are not part of its text.
-  static bool IsShortString(ListpackPos at) { return (*at & 0xc0) == 0x80; }
 
   // First element that matches, from `from` (null: none) on; after each comparison `skip` elements
   // are passed by. Find(field, First(), 1) looks at the first of every pair.
@@ -176,6 +174,8 @@ class ListpackView {
 
  protected:
   static ListpackPos OrNull(ListpackPos at) { return *at == kEnd ? nullptr : at; }
+  // True for a string of up to 63 bytes, which has one byte before its text and one behind.
+  static bool IsShortString(ListpackPos at) { return (*at & 0xc0) == 0x80; }
   // The bytes of an integer of 16 to 64 bits, else 0.
   static size_t IntegerWidth(ListpackPos at) {
     const unsigned index = *at - 0xf1U;

@@ -35,6 +35,8 @@ class PackedRows {
   using Rows = absl::InlinedVector<Row, 160>;
 
   static constexpr uint32_t kSizeMax = 1 << 15;
+  // With fewer rows, the header takes more than the rows save over a listpack.
+  static constexpr uint32_t kWorthwhileSize = 8;
 
   PackedRows() = default;
   // REQUIRES: at most kSizeMax rows.

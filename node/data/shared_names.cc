@@ -53,7 +53,7 @@ NameList* SharedNames::FindOrCreate(NameList& parent, std::string_view name) {
   if (!element.is_short_string() || parent.names_.count() == NameList::kNamesMax) return nullptr;
   const uint64_t fingerprint = HashBytes(name, parent.fingerprint_);
   if (const auto known = by_fingerprint_.find(fingerprint); known != by_fingerprint_.end()) {
-    // Of two lists with one fingerprint, only the first is shared.
+    // If two lists have one fingerprint, only the first is shared.
     if (known->second->parent_ != &parent || known->second->last_name_ != name) return nullptr;
     return parent.recent_child_ = known->second;
   }

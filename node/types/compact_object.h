@@ -128,7 +128,7 @@ class CompactType : public ValueType {
   virtual void Destroy(Object& object) const = 0;
 };
 
-// What is the same for each class T that derives from CompactObject.
+// The methods that are the same for each class T that derives from CompactObject.
 template <typename T>
 class CompactTypeFor : public CompactType {
  public:

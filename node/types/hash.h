@@ -9,10 +9,9 @@
 //
 // Fields are handed out as texts; `scratch` holds them where the pack keeps integers, so a text
 // is valid until the next change or the next use of the same scratch. Thread-compatible; owns all
-// it holds. Cost: O(1) in a table, O(n) in a
-// pack; 47 to 48 bytes per field of 14 bytes with a value of 16 in a table. Expiry costs 8
-// bytes for each field that has one, and no index: a field's note in the table says roughly when it
-// is due, and a sweep reads notes alone.
+// it holds. Cost: O(1) in a table, O(n) in a pack; 47 to 48 bytes per field of 14 bytes with a
+// value of 16 in a table. Expiry costs 8 bytes for each field that has one, and no index: a field's
+// note in the table says roughly when it is due, and a sweep reads notes alone.
 #ifndef SLOTMESH_NODE_TYPES_HASH_H_
 #define SLOTMESH_NODE_TYPES_HASH_H_
 

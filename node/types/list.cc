@@ -10,12 +10,13 @@
 namespace slotmesh::node {
 namespace {
 
-// What an integer takes in a listpack at most.
+// The most bytes that an integer takes in a listpack.
 constexpr size_t kListpackIntegerBytesMax = 10;
 
 // Absent if an element is no integer, or if the listpack takes less room.
 std::optional<PackedRows<1>> AsPackedIntegers(const ListpackView& elements) {
-  if (elements.count() > List::kIntegersMax) return std::nullopt;
+  if (elements.count() < PackedRows<1>::kWorthwhileSize || elements.count() > List::kIntegersMax)
+    return std::nullopt;
   absl::FixedArray<PackedRows<1>::Row, List::kIntegersMax> rows(elements.count());
   ListpackPos at = elements.First();
   for (PackedRows<1>::Row& row : rows) {
@@ -64,12 +65,16 @@ void List::ConvertToChain() {
   Hold(Form::kChain, chain);
 }
 
+bool List::AssignIntegers(const ListpackView& elements) {
+  std::optional<Integers> integers = AsPackedIntegers(elements);
+  if (!integers.has_value()) return false;
+  Release();
+  Emplace<Integers>(Form::kIntegers, *std::move(integers));
+  return true;
+}
+
 void List::AssignSmall(const ListpackView& elements) {
-  // `elements` may lie in the present contents.
-  if (std::optional<Integers> integers = AsPackedIntegers(elements)) {
-    Release();
-    return Emplace<Integers>(Form::kIntegers, *std::move(integers));
-  }
+  if (AssignIntegers(elements)) return;
   Listpack copy(elements.raw());
   Release();
   Emplace<Listpack>(Form::kListpack, std::move(copy));
@@ -119,20 +124,27 @@ void List::SettleAfterShrinking(const TypeSettings& settings) {
     AssignSmall(head->view());
 }
 
+bool List::ListpackHasRoom(size_t bytes) const {
+  return (form() == Form::kListpack || (form() == Form::kIntegers && empty())) &&
+         ListpackBytesMax() + bytes <= kSmallBytesMax;
+}
+
 void List::PushToListpack(ListEnd end, std::span<const ListpackItem> items) {
+  const uint64_t old_size = size();
   if (form() == Form::kIntegers) {
-    if (empty()) return Emplace<Listpack>(Form::kListpack, items);
-    ConvertToListpack();
+    Emplace<Listpack>(Form::kListpack, items);
+  } else {
+    const ListpackView elements = listpack();
+    Write<Listpack>()->Splice(
+        end == ListEnd::kHead ? elements.bytes() + kListpackHeaderSize : elements.end(), 0, items);
   }
-  const ListpackView elements = listpack();
-  Write<Listpack>()->Splice(
-      end == ListEnd::kHead ? elements.bytes() + kListpackHeaderSize : elements.end(), 0, items);
+  if (old_size < Integers::kWorthwhileSize && items[0].is_integer()) AssignIntegers(listpack());
 }
 
 void List::Push(ListEnd end, const ListpackItem& item, const TypeSettings& settings) {
-  if (!is_small() || MakeRoomFor(item) == Form::kChain)
-    return mutable_chain().Push(end, item, settings);
-  if (form() == Form::kListpack) return PushToListpack(end, {&item, 1});
+  if (is_small() && (ListpackHasRoom(item.EncodedSize()) || MakeRoomFor(item) == Form::kListpack))
+    return PushToListpack(end, {&item, 1});
+  if (form() == Form::kChain) return mutable_chain().Push(end, item, settings);
   InsertInteger(end == ListEnd::kHead ? 0 : size(), item.integer());
 }
 
@@ -141,10 +153,8 @@ void List::PushAll(ListEnd end, absl::Span<const std::string_view> elements,
   size_t bytes = 0;
   for (const std::string_view element : elements) bytes += element.size();
   ExpectGrowth(bytes, elements.size(), settings);
-  // Texts go into a listpack together, which then moves only once.
-  const bool are_texts = form() == Form::kListpack || !AsInteger(elements[0]).has_value();
-  if (is_small() && are_texts &&
-      ListpackBytesMax() + bytes + elements.size() * kListpackOverheadMax <= kSmallBytesMax) {
+  // The elements go into a listpack together, which then moves only once.
+  if (ListpackHasRoom(bytes + elements.size() * kListpackOverheadMax)) {
     absl::InlinedVector<ListpackItem, 16> items(elements.begin(), elements.end());
     if (end == ListEnd::kHead) std::ranges::reverse(items);
     return PushToListpack(end, items);

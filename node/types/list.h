@@ -41,6 +41,7 @@ class List : public CompactObject {
   static constexpr size_t kSmallBytesMax = 2048;
   static constexpr uint32_t kIntegersMax = 320;
 
+  // This form needs no allocation while the list is empty.
   List() : CompactObject(kKind) { Emplace<Integers>(Form::kIntegers); }
   ~List() { Release(); }
 
@@ -124,9 +125,14 @@ class List : public CompactObject {
   Form MakeRoomFor(const ListpackItem& item);
   void ConvertToListpack();
   void ConvertToChain();
-  // Replaces the contents. REQUIRES: `elements` has at most kSmallBytesMax.
+  // These two replace the contents by `elements`, which may be part of them. The first does nothing
+  // and returns false unless the form kIntegers is smaller. The second REQUIRES that `elements` has
+  // at most kSmallBytesMax.
+  bool AssignIntegers(const ListpackView& elements);
   void AssignSmall(const ListpackView& elements);
-  // REQUIRES: the list is small, and stays so with these items.
+  // True if the list is empty or a listpack, and stays small with so many more bytes.
+  bool ListpackHasRoom(size_t bytes) const;
+  // REQUIRES: ListpackHasRoom() for these items, of which there is at least one.
   void PushToListpack(ListEnd end, std::span<const ListpackItem> items);
   void InsertInteger(uint64_t index, int64_t integer);
 };

@@ -136,14 +136,17 @@ TEST(ListTest, DamagedAndEmptyOnesAreRefused) {
 TEST(ListTest, ASmallListTakesTheSmallerOfItsTwoLayouts) {
   List ids;
   List outlier;
-  outlier.Push(ListEnd::kTail, INT64_MAX, {});
   for (int64_t i = 0; i < 50; ++i) {
     ids.Push(ListEnd::kHead, 100'000'000 + i * 17'000'001, {});
     outlier.Push(ListEnd::kHead, i, {});
   }
+  outlier.Push(ListEnd::kTail, INT64_MAX, {});
+  List few;
+  few.PushAll(ListEnd::kTail, {"1", "2", "3"}, {});
+  EXPECT_EQ(few.MemoryUsage(), 16U);
   EXPECT_EQ(ids.MemoryUsage(), 224U);
   EXPECT_EQ(outlier.MemoryUsage(), 128U);
-  for (const List* list : {&ids, &outlier}) {
+  for (const List* list : {&ids, &outlier, &few}) {
     EXPECT_EQ(LoadedList(RdbType::kListQuicklist2, SerialisedList(*list), {})->MemoryUsage(),
               list->MemoryUsage());
   }

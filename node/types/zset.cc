@@ -13,11 +13,7 @@ namespace slotmesh::node {
 namespace {
 
 // The score that stands behind a member in the small form.
-double ScoreAt(ListpackPos at) {
-  const ListpackValue value = ListpackView::Get(at);
-  if (value.is_integer()) return static_cast<double>(value.integer);
-  return ParseDouble({value.text, value.length}).value_or(0);
-}
+double ScoreAt(ListpackPos at) { return Zset::ScoreIn(at).value_or(0); }
 
 bool IsInteger(double score) {
   constexpr double kIntegerMax = 0x1p62;
@@ -81,11 +77,37 @@ Listpack ListpackOf(const IntegerScores& members) {
 
 }  // namespace
 
+std::optional<double> Zset::ScoreIn(ListpackPos at) {
+  const ListpackValue number = ListpackView::Get(at);
+  if (number.is_integer()) return static_cast<double>(number.integer);
+  return ParseDouble({number.text, number.length});
+}
+
+std::optional<IntegerScores> Zset::AsIntegerScores(const ListpackView& pairs) {
+  const uint32_t size = pairs.count() / 2;
+  if (pairs.count() % 2 != 0 || size < IntegerScores::kWorthwhileSize || size > kSmallIntegersMax)
+    return std::nullopt;
+  IntegerScores::Rows rows;
+  for (ListpackPos at = pairs.First(); at != nullptr; at = pairs.Next(at)) {
+    const ListpackValue name = ListpackView::Get(at);
+    if (!name.is_integer()) return std::nullopt;
+    const std::optional<double> score = ScoreIn(at = pairs.Next(at));
+    if (!score) return std::nullopt;
+    const IntegerScore member = {name.integer, *score};
+    if (!rows.empty() && !(IntegerScore::Of(rows.back()) < member)) return std::nullopt;
+    rows.push_back(member.row());
+  }
+  if (IntegerScores::HasRepeatedKey(rows)) return std::nullopt;
+  IntegerScores members(rows);
+  if (members.size() * members.row_bytes() > pairs.size_bytes()) return std::nullopt;
+  return members;
+}
+
 Zset::Zset(const TypeSettings& settings, uint64_t members, size_t longest) : CompactObject(kKind) {
   if (members > settings.zset_max_listpack_entries || longest > settings.zset_max_listpack_value) {
     Hold(Form::kLarge, new LargeZset(settings.hash_seed));
   } else {
-    Emplace<IntegerScores>(Form::kIntegers);
+    Emplace<Listpack>(Form::kListpack);
   }
 }
 
@@ -152,7 +174,10 @@ void Zset::Insert(const Spot& spot, double score, const TypeSettings& settings) 
     if (spot.large_.integer.has_value() && size() < kSmallIntegersMax)
       return InsertInteger({*spot.large_.integer, score});
     ConvertToListpack();
-    if (HasRoomFor(*Read<Listpack>(), name)) return InsertIntoListpack(name, score);
+    if (HasRoomFor(*Read<Listpack>(), name)) {
+      InsertIntoListpack(name, score);
+      return PackIfWorthwhile();
+    }
   }
   Enlarge(settings.hash_seed);
   large().Add(name, score);
@@ -176,6 +201,15 @@ void Zset::Append(std::string_view name, double score, const TypeSettings& setti
   if (is_small() && !HasRoomFor(*Read<Listpack>(), name)) Enlarge(settings.hash_seed);
   if (!is_small()) return large().Add(name, score);
   InsertBefore(*Write<Listpack>(), listpack().end(), name, score);
+  PackIfWorthwhile();
+}
+
+void Zset::PackIfWorthwhile() {
+  if (size() != IntegerScores::kWorthwhileSize) return;
+  std::optional<IntegerScores> members = AsIntegerScores(listpack());
+  if (!members.has_value()) return;
+  Release();
+  Emplace<IntegerScores>(Form::kIntegers, *std::move(members));
 }
 
 bool Zset::Remove(std::string_view name) {

@@ -3,8 +3,8 @@
 // A small set has up to zset-max-listpack-entries members of at most zset-max-listpack-value bytes.
 // It reports itself as "listpack", and files hold it as one (member, score, member, score... in
 // order). In memory it is such a listpack too, or IntegerScores while its members are integers and
-// those take less room. A larger set is a LargeZset, which reports itself as "skiplist". A value
-// changes from form to form in this order, and never back.
+// those take less room. A larger set is a LargeZset, which reports itself as "skiplist". It never
+// becomes small again.
 //
 // Every range is an interval of ranks: by score or by name it is found first (Within), then visited
 // or removed. Engine thread only. Owns its members; a Spot and all views are valid until the next
@@ -66,8 +66,6 @@ struct RankInterval {
 class Zset final : public CompactObject {
  public:
   static constexpr ValueKind kKind = ValueKind::kZset;
-  // More members than these are a listpack, if the directive allows that many.
-  static constexpr uint32_t kSmallIntegersMax = 1024;
   using VisitMember = absl::FunctionRef<void(std::string_view member, double score)>;
 
   // A member that was looked for.
@@ -91,6 +89,10 @@ class Zset final : public CompactObject {
   explicit Zset(Listpack members);
   explicit Zset(IntegerScores members);
   ~Zset() { Release(); }
+  // The score at this place of a listpack. Absent if the element is no number.
+  static std::optional<double> ScoreIn(ListpackPos at);
+  // Absent unless a valid listpack is a sorted set of integers, and larger than the result.
+  static std::optional<IntegerScores> AsIntegerScores(const ListpackView& pairs);
   static Zset& Of(Object& object) { return static_cast<Zset&>(object); }
   static const Zset& Of(const Object& object) { return static_cast<const Zset&>(object); }
 
@@ -155,6 +157,9 @@ class Zset final : public CompactObject {
  private:
   enum class Form : uint8_t { kIntegers, kListpack, kLarge };
 
+  // More members than these are a listpack, if the directive allows that many.
+  static constexpr uint32_t kSmallIntegersMax = 1024;
+
   Form form() const { return static_cast<Form>(form_number()); }
   Reading<IntegerScores> integers() const { return Read<IntegerScores>(); }
   ListpackView listpack() const { return *Read<Listpack>(); }
@@ -164,6 +169,8 @@ class Zset final : public CompactObject {
   void ConvertToListpack();
   void Enlarge(uint64_t hash_seed);
   void InsertInteger(IntegerScore added);
+  // Call after a listpack has got a new member.
+  void PackIfWorthwhile();
   void InsertIntoListpack(std::string_view name, double score);
   template <typename Before>
   uint64_t CountWhile(Before before) const;

@@ -107,11 +107,13 @@ struct Twin {
 TEST(Zset, ASmallSetOfIdsIsSmallerButHasThePayloadOfAListpack) {
   const TypeSettings settings;
   Zset ids(settings, 0, 0);
-  Zset listpack{Listpack()};
+  Zset listpack(settings, 0, 0);
+  listpack.Put("text", 0, settings);
   for (Zset* zset : {&ids, &listpack}) {
     for (int i = 0; i < 100; ++i)
       zset->Put(std::to_string(999'999'999 - i * 7'654'321), 1.8e9 + i / 2 * 9'973, settings);
   }
+  listpack.Remove("text");
   EXPECT_EQ(ids.MemoryUsage(), 768U);
   EXPECT_EQ(listpack.MemoryUsage(), 1280U);
   EXPECT_EQ(SerialisedZset(ids), SerialisedZset(listpack));
@@ -122,14 +124,15 @@ TEST(Zset, ASmallSetOfIdsIsSmallerButHasThePayloadOfAListpack) {
 TEST(Zset, OneWideMemberDoesNotWidenTheOthers) {
   const TypeSettings settings;
   Zset zset(settings, 0, 0);
-  zset.Put("9000000000000000001", 0.1, settings);
   for (int i = 0; i < 100; ++i) zset.Put(std::to_string(i), i, settings);
+  zset.Put("9000000000000000001", 0.1, settings);
   EXPECT_EQ(zset.MemoryUsage(), 448U);
 }
 
 TEST(Zset, IntegersOutOfOrderOrRepeatedDoNotLoad) {
   using Items = std::vector<ListpackItem>;
-  for (const Items& items : {Items{"9", "1", "10", "1"}, Items{"7", "1", "7", "2"}}) {
+  for (Items items : {Items{"9", "1", "10", "1"}, Items{"7", "1", "7", "2"}}) {
+    for (int64_t i = 100; i < 110; ++i) items.insert(items.end(), {i * 1'000'000, i});
     std::string bytes;
     RdbWriter(&bytes).String(Listpack(items).raw());
     EXPECT_FALSE(LoadedZset(RdbType::kZsetListpack, bytes, {}).ok());

@@ -171,31 +171,6 @@ class ScoresLoader final : public ValueLoader {
   std::string scratch_;
 };
 
-std::optional<double> ScoreIn(ListpackPos at) {
-  const ListpackValue number = ListpackView::Get(at);
-  if (number.is_integer()) return static_cast<double>(number.integer);
-  return ParseDouble({number.text, number.length});
-}
-
-// Absent unless a valid listpack is a sorted set of integers, and larger than the result.
-std::optional<IntegerScores> AsIntegerScores(const ListpackView& pairs) {
-  if (pairs.count() % 2 != 0 || pairs.count() / 2 > Zset::kSmallIntegersMax) return std::nullopt;
-  IntegerScores::Rows rows;
-  for (ListpackPos at = pairs.First(); at != nullptr; at = pairs.Next(at)) {
-    const ListpackValue name = ListpackView::Get(at);
-    if (!name.is_integer()) return std::nullopt;
-    const std::optional<double> score = ScoreIn(at = pairs.Next(at));
-    if (!score) return std::nullopt;
-    const IntegerScore member = {name.integer, *score};
-    if (!rows.empty() && !(IntegerScore::Of(rows.back()) < member)) return std::nullopt;
-    rows.push_back(member.row());
-  }
-  if (IntegerScores::HasRepeatedKey(rows)) return std::nullopt;
-  IntegerScores members(rows);
-  if (members.size() * members.row_bytes() > pairs.size_bytes()) return std::nullopt;
-  return members;
-}
-
 // Whether the pairs of a valid listpack are a sorted set.
 bool IsSortedSet(const ListpackView& pairs, uint64_t hash_seed) {
   if (pairs.count() % 2 != 0) return false;
@@ -208,7 +183,7 @@ bool IsSortedSet(const ListpackView& pairs, uint64_t hash_seed) {
   double previous_score = 0;
   for (ListpackPos at = pairs.First(); at != nullptr; at = pairs.Next(at)) {
     const ListpackPos name = std::exchange(at, pairs.Next(at));
-    const std::optional<double> score = ScoreIn(at);
+    const std::optional<double> score = Zset::ScoreIn(at);
     if (!score) return false;
     if (previous != nullptr &&
         (*score < previous_score || (*score == previous_score && !is_before(previous, name)))) {
@@ -227,7 +202,8 @@ std::unique_ptr<Zset> FromListpack(const ListpackView& pairs, RdbReader& reader,
     return nullptr;
   }
   const bool is_small = pairs.count() / 2 <= settings.zset_max_listpack_entries;
-  if (std::optional<IntegerScores> integers = is_small ? AsIntegerScores(pairs) : std::nullopt)
+  if (std::optional<IntegerScores> integers =
+          is_small ? Zset::AsIntegerScores(pairs) : std::nullopt)
     return std::make_unique<Zset>(*std::move(integers));
   if (!IsSortedSet(pairs, settings.hash_seed)) {
     reader.Fail("a listpack that is no sorted set");

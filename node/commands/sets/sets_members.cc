@@ -1,8 +1,7 @@
 // Set commands about single members, and about all of them.
 #include <memory>
-#include <string>
 #include <string_view>
-#include <vector>
+#include <utility>
 
 #include "node/commands/common/lookup.h"
 #include "node/commands/common/scan_request.h"
