@@ -30,6 +30,21 @@ int64_t LoadInteger(const char* at, uint32_t width) {
   return width == 4 ? LoadAs<int32_t>(at) : LoadAs<int64_t>(at);
 }
 
+// A binary search among `count` ascending integers of one width.
+template <typename T>
+uint32_t CountBelow(const char* integers, uint32_t count, int64_t value) {
+  uint32_t low = 0;
+  for (uint32_t high = count; low < high;) {
+    const uint32_t middle = low + (high - low) / 2;
+    if (LoadAs<T>(integers + middle * sizeof(T)) < value) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
+  }
+  return low;
+}
+
 size_t BytesFor(uint32_t width, uint32_t size) {
   return Intset::kHeaderSize + size_t{width} * size;
 }
@@ -123,18 +138,12 @@ void Intset::Move(uint32_t from, uint32_t to, uint32_t n) {
 }
 
 uint32_t Intset::LowerBound(int64_t value) const {
-  uint32_t low = 0;
-  uint32_t high = size();
-  if (high > 0 && At(high - 1) < value) return high;
-  while (low < high) {
-    const uint32_t middle = low + (high - low) / 2;
-    if (At(middle) < value) {
-      low = middle + 1;
-    } else {
-      high = middle;
-    }
-  }
-  return low;
+  const uint32_t n = size();
+  if (n == 0 || At(n - 1) < value) return n;
+  const char* const integers = bytes_ + kHeaderSize;
+  if (width() == 2) return CountBelow<int16_t>(integers, n, value);
+  return width() == 4 ? CountBelow<int32_t>(integers, n, value)
+                      : CountBelow<int64_t>(integers, n, value);
 }
 
 bool Intset::Contains(int64_t value) const {

@@ -61,6 +61,13 @@ void FormatEightDigits(uint64_t value, char* out) {
   std::memcpy(out, &word, sizeof(word));
 }
 
+// Not inlined, so that FormatUint64 stays small enough for the replies to inline it.
+[[gnu::noinline]] size_t FormatManyDigits(uint64_t value, char* out) {
+  const size_t first = FormatUint64(value / kEightDigitsEnd, out);
+  FormatEightDigits(value % kEightDigitsEnd, out + first);
+  return first + sizeof(value);
+}
+
 // All digits, canonical, at most `max`.
 std::optional<uint64_t> ParseDigits(std::string_view text, uint64_t max) {
   if (text.empty() || text.size() > kInt64TextMax) return std::nullopt;
@@ -169,10 +176,9 @@ int DigitCount(uint64_t value) {
 }
 
 size_t FormatUint64(uint64_t value, char* out) {
+  if (value >= kEightDigitsEnd) return FormatManyDigits(value, out);
   const int digits = DigitCount(value);
   char* p = out + digits;
-  for (; value >= kEightDigitsEnd; value /= kEightDigitsEnd)
-    FormatEightDigits(value % kEightDigitsEnd, p -= sizeof(value));
   while (value >= 100) {
     p -= 2;
     std::memcpy(p, kTwoDigits + (value % 100) * 2, 2);

@@ -28,6 +28,9 @@ char* PutHeader(char* p, char kind, int64_t n) {
   *p++ = kind;
   if (n >= 0 && n <= 9) {
     *p++ = static_cast<char>('0' + n);
+  } else if (n >= 0 && n <= 99) {
+    *p++ = static_cast<char>('0' + n / 10);
+    *p++ = static_cast<char>('0' + n % 10);
   } else {
     p += FormatInt64(n, p);
   }
@@ -115,11 +118,12 @@ void Reply::BulkShared(std::shared_ptr<const void> owner, std::string_view bytes
 
 void Reply::BulkInt(int64_t value) {
   // The digits go straight into the buffer. A copy of them would wait for their stores.
-  const auto bits = static_cast<uint64_t>(value);
-  const int length = value < 0 ? 1 + DigitCount(0 - bits) : DigitCount(bits);
+  const bool is_below_ten_bytes = value > -100'000'000 && value < 1'000'000'000;
   char* const begin = out_->Reserve(kInt64TextMax + kHeaderMax);
-  char* const text = PutHeader(begin, '$', length);
-  out_->Advance(static_cast<size_t>(PutCrlf(text + FormatInt64(value, text)) - begin));
+  char* const text = begin + std::string_view(is_below_ten_bytes ? "$9\r\n" : "$10\r\n").size();
+  const size_t length = FormatInt64(value, text);
+  PutHeader(begin, '$', static_cast<int64_t>(length));
+  out_->Advance(static_cast<size_t>(PutCrlf(text + length) - begin));
 }
 
 void Reply::Null() { out_->Append(resp3() ? "_\r\n" : "$-1\r\n"); }

@@ -28,6 +28,17 @@ struct Case {
   std::string resp3;
 };
 
+TEST(ReplyTest, AnIntegerOfEachLengthIsTheBulkStringOfItsText) {
+  for (int64_t power = 1; power <= INT64_MAX / 10;) {
+    power *= 10;
+    for (const int64_t value : {power - 1, power, 1 - power, -power}) {
+      const std::string text = std::to_string(value);
+      EXPECT_EQ(Written(Protocol::kResp2, [&](Reply& reply) { reply.BulkInt(value); }),
+                "$" + std::to_string(text.size()) + "\r\n" + text + "\r\n");
+    }
+  }
+}
+
 TEST(ReplyTest, OneCallServesBothProtocols) {
   const Case cases[] = {
       {"ok", [](Reply& r) { r.Ok(); }, "+OK\r\n", "+OK\r\n"},
