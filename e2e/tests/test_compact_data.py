@@ -6,6 +6,7 @@ from benchmark.measure import fill
 from benchmark.shapes import SHAPES
 from harness.contents import contents
 from harness.node import Node
+from harness.pressure import limit_memory
 from harness.resp import RespError
 from harness.suite import E2eTest, FreshClusterTest, slotmesh_only
 from harness.valkey import as_valkey, needs_valkey
@@ -17,6 +18,7 @@ READS = {"list": ("LRANGE", 0, -1), "set": ("SMEMBERS",), "hash": ("HGETALL",),
          "zset": ("ZRANGE", 0, -1, "WITHSCORES")}
 NAMES = [f"a_rather_long_field_name_{number}" for number in range(8)]
 RECORDS = 200
+ROOM_BYTES = 300_000
 # The entry and eight small numbers. With its own names, a record would take five times as much.
 SHARING_BYTES_MAX = 64
 
@@ -79,6 +81,20 @@ class CompactDataTest(E2eTest):
         self.assertGreater(count_sharing(node), RECORDS * 3 // 4)
         node.call("FLUSHALL", "ASYNC")
         wait_until(lambda: shared_bytes(node) == fixed_bytes, 20, "the names are freed")
+
+    def test_the_names_of_deleted_hashes_cost_no_other_key(self) -> None:
+        node = self.start(**{"load-sampling": "no"})
+        node.call("DEBUG", "POPULATE", 10_000, "key", 100)
+        names = [f"{number:064}x"[1:] for number in range(100)]
+        record = ("HSET", "passing", *(word for name in names for word in (name, 1)))
+        with node.connect() as client:
+            for _ in range(5):  # The node allocates its buffers.
+                client.pipeline([record, ("DEL", "passing")])
+            limit_memory(node, "allkeys-lru", ROOM_BYTES)
+            for _ in range(6000):
+                client.pipeline([("DEL", "passing"), record])
+        self.assertGreater(shared_bytes(node), ROOM_BYTES)
+        self.assertEqual(node.info("stats")["evicted_keys"], "0")
 
     def test_a_snapshot_keeps_the_names_of_flushed_hashes_also_in_its_child(self) -> None:
         # A write to a huge value that is not saved yet makes the snapshot fork.

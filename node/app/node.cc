@@ -305,6 +305,8 @@ void Node::Parts::SetLimits() {
     const HotKeys* const hot = server_family.hot_keys.get();
     return load.census_bytes() + (hot != nullptr ? hot->bytes() : 0);
   });
+  // Evicting a hash does not free its names at once, so they would cost other keys too.
+  memory_limit.AddUncounted([this] { return engine.shared_names.MemoryUsage(); });
   // This comes last, because the functions above may refresh the gauge and so change the figure.
   memory_limit.AddUncounted([this] { return gauge.bus_buffers().bytes(); });
   memory_limit.set_pending_frees([this] { return reclaimer.pending(); });

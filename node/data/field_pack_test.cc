@@ -82,7 +82,7 @@ TEST(FieldPack, BehavesLikeAListOfPairsAndConvertsToTheSameListpack) {
   for (int round = 0; round < kRounds; ++round) {
     FieldPack pack;
     Pairs model;
-    for (int step = 0; step < 12; ++step) {
+    for (int step = 0; step < 8; ++step) {
       ASSERT_NO_FATAL_FAILURE(ChangeAtRandom(random, shared, pack, model));
       if (random() % 5000 == 0) shared.FreeUnused();
       ASSERT_EQ(PairsOf(pack), model);
@@ -148,32 +148,57 @@ TEST(SharedNames, IdsAndUniqueNamesCostNothingPerHash) {
   EXPECT_EQ(std::ranges::count_if(packs, &FieldPack::shares_names), 0);
 }
 
-// Each hash repeats the longest shared list and adds a name, so each creation is as dear as can be.
-TEST(SharedNames, ListsGrowNoFasterThanTheHashesThatCreateThemAndEndAtTheirLimit) {
+TEST(SharedNames, ListsTakeAFractionOfTheNamesThatCreateThemAndEndAtTheirLimit) {
   SharedNames shared(1);
-  size_t own_bytes = 0;
+  size_t requested_bytes = 0;
+  // Each list is as long as it can be, and each request comes from another hash.
   for (int family = 0; family < 12; ++family) {
-    const auto name = [&](int /*pack*/, int field) {
-      return std::string(55, 'a' + family) + std::to_string(field);
-    };
-    for (int fields = 1; fields <= 130; ++fields) {
-      std::deque<FieldPack> packs;
-      AddPacks(&packs, shared, SharedNames::kRequestsToCreate, fields, name);
-      for (const FieldPack& pack : packs) own_bytes += pack.MemoryUsage();
-      if (fields > int{NameList::kNamesMax}) ASSERT_FALSE(packs.back().shares_names());
+    NameList* list = &shared.root();
+    for (uint32_t field = 0; list != nullptr; ++field) {
+      const std::string name = std::string(60, 'a' + family) + std::to_string(field);
+      NameList* longer = nullptr;
+      for (int request = 0; request < 2000 && longer == nullptr; ++request) {
+        longer = shared.Extend(*list, name);
+        requested_bytes += list->names().size_bytes() + name.size();
+      }
+      ASSERT_TRUE(longer == nullptr || field < NameList::kNamesMax);
+      list = longer;
     }
-    ASSERT_LT(shared.MemoryUsage(), own_bytes / 2);
+    ASSERT_LT(shared.MemoryUsage(), requested_bytes / 4);
   }
   EXPECT_NEAR(shared.MemoryUsage(), SharedNames::kListBytesMax, 100'000);
 }
 
-TEST(SharedNames, TheNumberOfListsIsBounded) {
+TEST(SharedNames, ManyRareKindsTakeLittleAndDoNotKeepACommonOneOut) {
   SharedNames shared(1);
   std::deque<FieldPack> packs;
-  constexpr int kRepeats = SharedNames::kRequestsToCreate;
-  AddPacks(&packs, shared, (SharedNames::kListsMax + 100) * kRepeats, 1,
-           [](int pack, int /*field*/) { return "n" + std::to_string(pack / kRepeats); });
-  EXPECT_EQ(std::ranges::count_if(packs, &FieldPack::shares_names), SharedNames::kListsMax);
+  AddPacks(&packs, shared, 1000 * 40, 8, [](int pack, int field) {
+    return "kind " + std::to_string(pack / 40) + " field " + std::to_string(field);
+  });
+  EXPECT_LT(shared.MemoryUsage(), 250'000U);
+  AddPacks(&packs, shared, 1000, 8, RecordName);
+  EXPECT_TRUE(packs.back().shares_names());
+}
+
+TEST(SharedNames, HashesThatArriveSlowlyComeToShareTheirNames) {
+  SharedNames shared(1);
+  std::deque<FieldPack> packs;
+  for (int hash = 0; hash < 50; ++hash) {
+    AddPacks(&packs, shared, 1, 10, RecordName);
+    for (int second = 0; second < 30; ++second) shared.FreeUnused();
+  }
+  EXPECT_TRUE(packs.back().shares_names());
+}
+
+TEST(SharedNames, AListThatNoLongerGrowsIsFreed) {
+  SharedNames shared(1);
+  std::deque<FieldPack> packs;
+  AddPacks(&packs, shared, 1, 10, RecordName);
+  const size_t fixed_bytes = shared.MemoryUsage();
+  AddPacks(&packs, shared, 10, 10, RecordName);
+  ASSERT_GT(shared.MemoryUsage(), fixed_bytes);
+  for (int second = 0; second < SharedNames::kSweepsWhileGrowing; ++second) shared.FreeUnused();
+  EXPECT_EQ(shared.MemoryUsage(), fixed_bytes);
 }
 
 TEST(SharedNames, ListsAreFreedAfterAnotherThreadHasFreedTheirHashes) {

@@ -136,10 +136,9 @@ uint64_t LargeZset::CountBefore(absl::FunctionRef<bool(std::string_view name)> b
 }
 
 // A binary search for the split at which no integer behind it precedes a text before it.
-inline uint64_t LargeZset::IntegersBefore(uint64_t rank) const {
-  if (integers_ == nullptr) return 0;
-  uint64_t low = rank - std::min(rank, texts_.size());
-  uint64_t high = std::min(rank, integer_count());
+uint64_t LargeZset::IntegersBefore(uint64_t rank, uint64_t low, uint64_t high) const {
+  low = std::max(low, rank - std::min(rank, texts_.size()));
+  high = std::min(high, integer_count());
   ListpackText scratch;
   while (low < high) {
     const uint64_t middle = low + (high - low) / 2;
@@ -154,9 +153,14 @@ inline uint64_t LargeZset::IntegersBefore(uint64_t rank) const {
   return low;
 }
 
+inline std::pair<uint64_t, uint64_t> LargeZset::IntegersWithin(uint64_t begin, uint64_t end) const {
+  if (integers_ == nullptr) return {0, 0};
+  const uint64_t first = IntegersBefore(begin, 0, begin);
+  return {first, IntegersBefore(end, first, first + (end - begin))};
+}
+
 void LargeZset::Visit(uint64_t begin, uint64_t end, bool reverse, VisitMember visit) const {
-  const uint64_t integers_begin = IntegersBefore(begin);
-  const uint64_t integers_end = IntegersBefore(end);
+  const auto [integers_begin, integers_end] = IntegersWithin(begin, end);
   uint64_t texts_left = (end - begin) - (integers_end - integers_begin);
   ScoreTree::Place place;
   if (texts_left > 0)
@@ -175,17 +179,12 @@ void LargeZset::Visit(uint64_t begin, uint64_t end, bool reverse, VisitMember vi
   ScoreTree::Visit(&place, texts_left, reverse, visit);
 }
 
-void LargeZset::EraseAt(uint64_t rank, VisitMember visit) {
-  const uint64_t integers_before = IntegersBefore(rank);
-  if (IntegersBefore(rank + 1) == integers_before) {
-    const ScoredMember* const text = texts_.tree().Select(rank - integers_before).get();
-    visit(text->member(), text->score);
-    return texts_.Erase(text);
-  }
-  const IntegerScore integer = integers_->by_score.At(integers_before);
-  ListpackText scratch;
-  visit(IntegerText(integer.member, scratch), integer.score);
-  EraseInteger(integer.member);
+void LargeZset::EraseRange(uint64_t begin, uint64_t end) {
+  const auto [integers_begin, integers_end] = IntegersWithin(begin, end);
+  for (uint64_t left = integers_end - integers_begin; left > 0; --left)
+    EraseInteger(integers_->by_score.At(integers_begin).member);
+  for (uint64_t left = (end - begin) - (integers_end - integers_begin); left > 0; --left)
+    texts_.Erase(texts_.tree().Select(begin - integers_begin).get());
 }
 
 uint64_t LargeZset::Scan(uint64_t cursor, VisitMember visit) const {

@@ -17,6 +17,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 
 #include "absl/functional/function_ref.h"
 #include "node/data/integer_score_tree.h"
@@ -69,8 +70,8 @@ class LargeZset {
   uint64_t CountBefore(absl::FunctionRef<bool(std::string_view name)> before) const;
   // Visits the ranks from `begin` to before `end`, or backwards. REQUIRES: begin < end <= size().
   void Visit(uint64_t begin, uint64_t end, bool reverse, VisitMember visit) const;
-  // Visits and removes the member of this rank. REQUIRES: rank < size().
-  void EraseAt(uint64_t rank, VisitMember visit);
+  // Removes the ranks from `begin` to before `end`. REQUIRES: begin < end <= size().
+  void EraseRange(uint64_t begin, uint64_t end);
   // One step of a scan, as HashTable::Scan.
   uint64_t Scan(uint64_t cursor, VisitMember visit) const;
 
@@ -94,8 +95,11 @@ class LargeZset {
   uint64_t integer_buckets() const {
     return integers_ != nullptr ? integers_->by_member.buckets().size() : 0;
   }
-  // How many of the first `rank` members are in the integer part.
-  uint64_t IntegersBefore(uint64_t rank) const;
+  // How many of the first `rank` members are in the integer part. REQUIRES: the result is from
+  // `low` to `high`.
+  uint64_t IntegersBefore(uint64_t rank, uint64_t low, uint64_t high) const;
+  // The ranks within the integer part of its members in a range of the whole set.
+  std::pair<uint64_t, uint64_t> IntegersWithin(uint64_t begin, uint64_t end) const;
   // The integer, if the member belongs to the integer part.
   std::optional<int64_t> IntegerFor(std::string_view name) const;
   void AddText(const ScoreSet::Key& key, double score);

@@ -29,10 +29,9 @@ class ModelledZset {
     scores_[name] = score;
   }
   void Erase(const std::string& name) { EXPECT_EQ(zset.Erase(name), scores_.erase(name) == 1); }
-  void EraseAt(uint64_t rank) {
-    const Ranked expected = Range(rank, rank + 1, /*reverse=*/false);
-    zset.EraseAt(rank, [&](std::string_view name, double) { EXPECT_EQ(name, expected[0].second); });
-    scores_.erase(expected[0].second);
+  void EraseRange(uint64_t begin, uint64_t end) {
+    for (const auto& [score, name] : Range(begin, end, /*reverse=*/false)) scores_.erase(name);
+    zset.EraseRange(begin, end);
   }
 
   void Compare(std::mt19937_64& random) const {
@@ -107,7 +106,8 @@ TEST(LargeZset, IntegersAloneAndWithTextsBehaveLikeTheModel) {
       if (random() % 100 < phase.adding_percent) {
         set.Put(name, LargeZsetScore(random));
       } else if (random() % 2 == 0 && set.zset.size() > 0) {
-        set.EraseAt(random() % set.zset.size());
+        const uint64_t begin = random() % set.zset.size();
+        set.EraseRange(begin, std::min(set.zset.size(), begin + 1 + random() % 3));
       } else {
         set.Erase(name);
       }

@@ -1,6 +1,5 @@
 #include "node/data/shared_names.h"
 
-#include <bit>
 #include <utility>
 
 #include "node/data/hash.h"
@@ -39,11 +38,15 @@ SharedNames::~SharedNames() {
 
 bool SharedNames::CountRequest(uint64_t fingerprint) {
   candidates_.resize(kCandidates);
-  const uint64_t bits = std::rotr(fingerprint, rotation_);
-  const auto tag = static_cast<uint16_t>(bits / kCandidates);
-  Candidate& candidate = candidates_[bits % kCandidates];
-  if (candidate.tag != tag) candidate = {.tag = tag};
-  if (++candidate.requests < kRequestsToCreate) return false;
+  const auto tag = static_cast<uint16_t>(fingerprint / kCandidates);
+  Candidate& candidate = candidates_[fingerprint % kCandidates];
+  if (candidate.tag != tag) {
+    if (candidate.points > 0 && --candidate.points > 0) return false;
+    candidate.tag = tag;
+  }
+  candidate.points += 2;
+  if (candidate.points / 2 < kRequestsToCreate + list_bytes_ / kBytesPerFurtherRequest)
+    return false;
   candidate = {};
   return true;
 }
@@ -57,9 +60,10 @@ NameList* SharedNames::FindOrCreate(NameList& parent, std::string_view name) {
     if (known->second->parent_ != &parent || known->second->last_name_ != name) return nullptr;
     return parent.recent_child_ = known->second;
   }
-  const bool is_full = lists_.size() == kListsMax || list_bytes_ >= kListBytesMax;
-  if (is_full || !CountRequest(fingerprint) || parent.names_.Find(element).at != nullptr)
-    return nullptr;
+  if (list_bytes_ >= kListBytesMax) return nullptr;
+  const bool is_due = CountRequest(fingerprint);
+  parent.sweeps_to_stay_ = is_due ? 0 : kSweepsWhileGrowing;
+  if (!is_due || parent.names_.Find(element).at != nullptr) return nullptr;
   NameList* const list = lists_.emplace_back(new NameList(parent, name, fingerprint));
   by_fingerprint_.emplace(fingerprint, list);
   list_bytes_ += list->MemoryUsage();
@@ -73,11 +77,10 @@ NameList* SharedNames::Without(NameList& list, uint32_t index) {
 }
 
 void SharedNames::FreeUnused() {
-  // Two candidates that keep replacing each other get different places from now on.
-  rotation_ = (rotation_ + 1) % 64;
   // Children come first, so that one pass also frees their parents.
   for (size_t i = lists_.size(); i-- > 0;) {
     NameList* const list = lists_[i];
+    if (list->sweeps_to_stay_ > 0 && --list->sweeps_to_stay_ > 0) continue;
     if (list->references_.load(std::memory_order_acquire) > 1) continue;
     if (list->parent_->recent_child_ == list) list->parent_->recent_child_ = nullptr;
     by_fingerprint_.erase(list->fingerprint_);

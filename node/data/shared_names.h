@@ -3,8 +3,8 @@
 //
 // The lists form a tree: each is its parent with one more name. A hash walks down the tree as it
 // gets its fields. A list is created only after several hashes have asked for it, so ids and other
-// names that differ from hash to hash cost nothing. Each list has a full copy of its names, which
-// takes no more than those hashes take for theirs.
+// names that differ from hash to hash cost nothing. The more memory the lists take, the more
+// requests a new one needs. Rare kinds of hashes therefore leave room for the common ones.
 //
 // Only one thread at a time may use SharedNames and follow the tree. Any thread may release a list.
 // The names of a list never change, and nothing here locks, so a forked child can read them. A list
@@ -65,6 +65,7 @@ class NameList {
   size_t MemoryUsage() const;
 
   std::atomic<uint64_t> references_ = 1;
+  uint8_t sweeps_to_stay_ = 0;  // See SharedNames::kSweepsWhileGrowing.
   ElementPack names_;
   std::string_view last_name_;  // Within `names_`.
   NameList* recent_child_ = nullptr;
@@ -74,10 +75,14 @@ class NameList {
 
 class SharedNames {
  public:
-  // The request that creates a list. The hashes that asked before keep their own names.
+  // The request that creates the first lists. The hashes that asked before keep their own names.
   static constexpr uint32_t kRequestsToCreate = 4;
-  // No list is created beyond these two limits.
-  static constexpr size_t kListsMax = 16384;
+  // One more request is needed for each time that the lists have this many bytes.
+  static constexpr size_t kBytesPerFurtherRequest = 4096;
+  // No hash holds a list while its next name is not shared yet. The list must outlast this many
+  // calls of FreeUnused(), or hashes that arrive slowly would never share all their names.
+  static constexpr uint8_t kSweepsWhileGrowing = 60;
+  // No list is created beyond this.
   static constexpr size_t kListBytesMax = size_t{4} << 20;
 
   explicit SharedNames(uint64_t hash_seed);
@@ -97,16 +102,17 @@ class SharedNames {
   // The list without the name at `index`. Otherwise like Extend().
   NameList* Without(NameList& list, uint32_t index);
 
-  // Frees the lists that no hash needs. O(lists).
+  // Frees the lists that no hash needs. Call it once a second. O(lists).
   void FreeUnused();
   // Bytes allocated. O(1).
   size_t MemoryUsage() const;
 
  private:
-  // Counts the requests for a list that does not exist. A colliding request replaces it.
+  // Counts the requests for a list that does not exist. A request adds two points, and one for
+  // another list in the same place takes one. So the more frequent list gets the place.
   struct Candidate {
     uint16_t tag = 0;
-    uint16_t requests = 0;
+    uint16_t points = 0;
   };
   static constexpr size_t kCandidates = 4096;
 
@@ -119,7 +125,6 @@ class SharedNames {
   absl::flat_hash_map<uint64_t, NameList*> by_fingerprint_;
   size_t list_bytes_ = 0;
   std::vector<Candidate> candidates_;
-  int rotation_ = 0;  // Of a fingerprint, before it selects a candidate.
 };
 
 }  // namespace slotmesh::node

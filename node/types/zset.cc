@@ -361,14 +361,10 @@ void Zset::Visit(RankInterval interval, bool reverse, VisitMember visit) const {
   }
 }
 
-void Zset::Remove(RankInterval interval, VisitMember visit) {
+void Zset::Remove(RankInterval interval) {
   interval.end = std::min(interval.end, size());
   if (interval.empty()) return;
-  if (form() == Form::kLarge) {
-    for (uint64_t left = interval.size(); left > 0; --left) large().EraseAt(interval.begin, visit);
-    return;
-  }
-  Visit(interval, /*reverse=*/false, visit);
+  if (form() == Form::kLarge) return large().EraseRange(interval.begin, interval.end);
   const auto begin = static_cast<uint32_t>(interval.begin);
   const auto count = static_cast<uint32_t>(interval.size());
   if (form() == Form::kIntegers) return Write<IntegerScores>()->Erase(begin, count);

@@ -126,8 +126,8 @@ class Zset final : public CompactObject {
   // The members of an interval (cut at the end of the set) in order, or from last to first. `visit`
   // must not change the set.
   void Visit(RankInterval interval, bool reverse, VisitMember visit) const;
-  // Visits and removes them.
-  void Remove(RankInterval interval, VisitMember visit);
+  // Removes them.
+  void Remove(RankInterval interval);
 
   // As HashTable::Scan, for ZSCAN: a small set is visited as a whole.
   uint64_t Scan(uint64_t cursor, VisitMember visit) const;

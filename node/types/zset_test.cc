@@ -163,11 +163,8 @@ TEST(Zset, RandomOperationsAgreeWithModelInAllForms) {
     std::vector<Scored> gone(left.begin() + begin,
                              left.begin() + std::min<size_t>(end, left.size()));
     left.erase(left.begin() + begin, left.begin() + begin + gone.size());
-    std::vector<Scored> removed;
-    twin.zset.Remove({begin, end}, [&](std::string_view member, double score) {
-      removed.emplace_back(score, member);
-    });
-    EXPECT_EQ(removed, gone);
+    EXPECT_EQ(ZsetMembers(twin.zset, {begin, end}), gone);
+    twin.zset.Remove(RankInterval{begin, end});
     EXPECT_EQ(ZsetMembers(twin.zset, twin.zset.All()), left);
     twin.zset.CheckInvariants();
   }

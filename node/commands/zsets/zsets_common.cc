@@ -94,7 +94,7 @@ void RemoveRanks(CommandContext& ctx, const HashedKey& key, Zset& zset, RankInte
   const bool watched =
       ctx.keyspace().has_departure_listener() || ctx.engine().notifier.modules_hear(kNotifyZset);
   if (ranks.size() < zset.size() || watched) {
-    zset.Remove(ranks, [](std::string_view, double) {});
+    zset.Remove(ranks);
     return AfterRemoval(ctx, key, zset, event);
   }
   RemoveAllElements(ctx, key, kNotifyZset, event);
