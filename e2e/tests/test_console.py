@@ -120,8 +120,9 @@ class ConsoleTest(BrowserTest):
         for _ in range(12):
             self.browser.do("press", "Tab")
         self.browser.do("type", "slot 129")
-        self.assertRegex(self.each(f"{part('Heaviest')} tbody tr")[-1],
-                         rf"^Slot 129\s+{first.address}\s.*\s1$")
+        # The filter also matches the other slots of a node whose port has these digits.
+        (row,) = (row for row in self.each(f"{part('Heaviest')} tbody tr") if "Slot 129\t" in row)
+        self.assertRegex(row, rf"^Slot 129\s+{first.address}\s.*\s1$")
         self.assertNotIn("database 4", self.browser.await_text("", within=part("Heaviest")))
         self.browser.do("click", "nav a[href='#charts']")
         self.browser.await_text("42", within="[data-key=Keys]")

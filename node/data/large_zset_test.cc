@@ -50,9 +50,10 @@ class ModelledZset {
       LargeZset::Spot spot;
       zset.Find(name, &spot);
       ASSERT_EQ(zset.Rank(spot), static_cast<uint64_t>(begin));
-      const auto equal = std::ranges::equal_range(all, score, {}, &Ranked::value_type::first);
-      ASSERT_EQ(zset.CountBelow(score, false), static_cast<uint64_t>(equal.begin() - all.begin()));
-      ASSERT_EQ(zset.CountBelow(score, true), static_cast<uint64_t>(equal.end() - all.begin()));
+      const auto first = std::ranges::lower_bound(all, score, {}, &Ranked::value_type::first);
+      const auto behind = std::ranges::upper_bound(all, score, {}, &Ranked::value_type::first);
+      ASSERT_EQ(zset.CountBelow(score, false), static_cast<uint64_t>(first - all.begin()));
+      ASSERT_EQ(zset.CountBelow(score, true), static_cast<uint64_t>(behind - all.begin()));
     }
   }
 
