@@ -117,12 +117,16 @@ void Reply::BulkShared(std::shared_ptr<const void> owner, std::string_view bytes
 }
 
 void Reply::BulkInt(int64_t value) {
-  // The digits go straight into the buffer. A copy of them would wait for their stores.
-  const bool is_below_ten_bytes = value > -100'000'000 && value < 1'000'000'000;
+  constexpr int64_t kNineDigits = 100'000'000;
+  if (value < kNineDigits) {
+    char text[kInt64TextMax];
+    return Bulk({text, FormatInt64(value, text)});
+  }
+  // The digits of a long id go straight into the buffer. A copy would wait for their stores.
+  const int length = DigitCount(static_cast<uint64_t>(value));
   char* const begin = out_->Reserve(kInt64TextMax + kHeaderMax);
-  char* const text = begin + std::string_view(is_below_ten_bytes ? "$9\r\n" : "$10\r\n").size();
-  const size_t length = FormatInt64(value, text);
-  PutHeader(begin, '$', static_cast<int64_t>(length));
+  char* const text = PutHeader(begin, '$', length);
+  FormatInt64(value, text);
   out_->Advance(static_cast<size_t>(PutCrlf(text + length) - begin));
 }
 
