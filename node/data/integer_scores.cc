@@ -3,6 +3,8 @@
 #include <array>
 #include <utility>
 
+#include "node/resp/numbers.h"
+
 namespace slotmesh::node {
 namespace {
 
@@ -19,9 +21,7 @@ constexpr auto kTenToThe = [] {
 std::pair<uint64_t, int> PaddedDigits(int64_t value) {
   const auto bits = static_cast<uint64_t>(value);
   const uint64_t magnitude = value < 0 ? 0 - bits : bits;
-  // 1233 / 4096 is just below log10(2), so this is the number of digits or one less.
-  int digits = static_cast<int>(std::bit_width(magnitude)) * 1233 >> 12;
-  if (magnitude >= kTenToThe[digits]) ++digits;
+  const int digits = DigitCount(magnitude);
   return {magnitude * kTenToThe[kDigitsMax - digits], digits};
 }
 
