@@ -81,7 +81,9 @@ class ProductionPageTest(E2eTest):
     def test_a_node_that_is_no_member_does_not_speak_for_its_machine_or_the_cluster(self):
         host = self.hosts[0]
         self.shell(f"slotmesh --profile prod remove-node {host}:7000 --node {self.hosts[1]}:7000")
-        self.assertIn(f"{host}:7000 belongs to no cluster", self.machines.machine(host, "up"))
+        # The command returns once the members know of the removal. The node learns of it later.
+        warning = f"{host}:7000 belongs to no cluster"
+        wait_until(lambda: warning in self.machines.machine(host, "up"), 20, "`machine up` warns")
         self.assertEqual(len(self.machines.tool("status")["nodes"]), 5)
         self.shell(f"slotmesh --profile prod failover {host}:7001 --promote")
 
