@@ -7,6 +7,7 @@ cc_folder(
     deps = [
         "//node/codec",
         "//node/data",
+        "//node/records",
         "//node/types",
         "//slots",
         "@absl",

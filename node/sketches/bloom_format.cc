@@ -8,8 +8,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "node/records/record_loader.h"
 #include "node/sketches/packed.h"
-#include "node/sketches/sketch_loader.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::node {
@@ -85,7 +85,7 @@ bool WriteBloomRecord(const Object& sketch, uint64_t index, RecordWriter& out) {
   return true;
 }
 
-class BloomLoader : public SketchLoader {
+class BloomLoader : public RecordLoader {
  public:
   BloomLoader() { Expect({&items_, &layers_, &options_, &expansion_}, &BloomLoader::OnHeader); }
 
@@ -116,8 +116,8 @@ absl::Status MalformedBloomHeader() { return absl::InvalidArgumentError("malform
 
 }  // namespace
 
-SketchFormat RedisBloomFormat() {
-  return {"MBbloom--", 4, WriteBloomRecord, SketchLoader::New<BloomLoader>};
+RecordFormat RedisBloomFormat() {
+  return {"MBbloom--", 4, WriteBloomRecord, RecordLoader::New<BloomLoader>};
 }
 
 std::string ChunkHeaderOf(const BloomFilter& filter) {

@@ -9,12 +9,12 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
+#include "node/records/record_format.h"
 #include "node/sketches/bloom_filter.h"
-#include "node/sketches/sketch_format.h"
 
 namespace slotmesh::node {
 
-SketchFormat RedisBloomFormat();
+RecordFormat RedisBloomFormat();
 
 // REQUIRES: !filter.of_valkey().
 std::string ChunkHeaderOf(const BloomFilter& filter);

@@ -4,8 +4,8 @@
 #include <memory>
 #include <utility>
 
+#include "node/records/record_loader.h"
 #include "node/sketches/count_min.h"
-#include "node/sketches/sketch_loader.h"
 
 namespace slotmesh::node {
 namespace {
@@ -20,7 +20,7 @@ bool WriteCountMinRecord(const Object& sketch, uint64_t index, RecordWriter& out
   return true;
 }
 
-class CountMinLoader : public SketchLoader {
+class CountMinLoader : public RecordLoader {
  public:
   CountMinLoader() {
     Expect({&shape_.width, &shape_.depth, &total_, &counters_}, &CountMinLoader::OnCounters);
@@ -39,8 +39,8 @@ class CountMinLoader : public SketchLoader {
 
 }  // namespace
 
-SketchFormat CountMinFormat() {
-  return {"CMSk-TYPE", 0, WriteCountMinRecord, SketchLoader::New<CountMinLoader>};
+RecordFormat CountMinFormat() {
+  return {"CMSk-TYPE", 0, WriteCountMinRecord, RecordLoader::New<CountMinLoader>};
 }
 
 }  // namespace slotmesh::node

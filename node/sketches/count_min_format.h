@@ -2,11 +2,11 @@
 #ifndef SLOTMESH_NODE_SKETCHES_COUNT_MIN_FORMAT_H_
 #define SLOTMESH_NODE_SKETCHES_COUNT_MIN_FORMAT_H_
 
-#include "node/sketches/sketch_format.h"
+#include "node/records/record_format.h"
 
 namespace slotmesh::node {
 
-SketchFormat CountMinFormat();
+RecordFormat CountMinFormat();
 
 }  // namespace slotmesh::node
 

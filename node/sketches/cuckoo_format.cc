@@ -8,8 +8,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "node/records/record_loader.h"
 #include "node/sketches/packed.h"
-#include "node/sketches/sketch_loader.h"
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::node {
@@ -50,7 +50,7 @@ bool WriteCuckooRecord(const Object& sketch, uint64_t index, RecordWriter& out) 
   return true;
 }
 
-class CuckooLoader : public SketchLoader {
+class CuckooLoader : public RecordLoader {
  public:
   CuckooLoader() {
     Expect({&layers_, &shape_.buckets, &counts_.items, &counts_.deletions, &shape_.bucket_size,
@@ -78,8 +78,8 @@ class CuckooLoader : public SketchLoader {
 
 }  // namespace
 
-SketchFormat CuckooFormat() {
-  return {"MBbloomCF", 4, WriteCuckooRecord, SketchLoader::New<CuckooLoader>};
+RecordFormat CuckooFormat() {
+  return {"MBbloomCF", 4, WriteCuckooRecord, RecordLoader::New<CuckooLoader>};
 }
 
 std::string ChunkHeaderOf(const CuckooFilter& filter) {

@@ -7,12 +7,12 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
+#include "node/records/record_format.h"
 #include "node/sketches/cuckoo_filter.h"
-#include "node/sketches/sketch_format.h"
 
 namespace slotmesh::node {
 
-SketchFormat CuckooFormat();
+RecordFormat CuckooFormat();
 
 std::string ChunkHeaderOf(const CuckooFilter& filter);
 // Returns a filter whose slots are all free, or InvalidArgument for a malformed header.

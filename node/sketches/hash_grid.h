@@ -13,7 +13,7 @@
 #include "absl/status/statusor.h"
 #include "node/data/memory_mover.h"
 #include "node/data/murmur_hash.h"
-#include "node/sketches/block.h"
+#include "node/records/block.h"
 #include "node/sketches/modulus.h"
 #include "node/sketches/sketch.h"
 #include "slots/base/status_macros.h"

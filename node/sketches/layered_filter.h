@@ -11,7 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "node/data/memory_mover.h"
-#include "node/sketches/block_list.h"
+#include "node/records/block_list.h"
 #include "node/sketches/sketch.h"
 #include "slots/base/status_macros.h"
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "node/data/memory_mover.h"
-#include "node/sketches/block_list.h"
+#include "node/records/block_list.h"
 
 namespace slotmesh::node {
 

@@ -16,6 +16,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
+#include "node/records/record_loader.h"
 #include "node/types/extension_type.h"
 
 namespace slotmesh::node {
@@ -34,7 +35,7 @@ struct Sketch : Object {
   explicit Sketch(SketchKind kind) : Object(SketchTypeOf(kind)) {}
 };
 
-inline constexpr uint64_t kSketchBytesMax = uint64_t{16} << 30;
+inline constexpr uint64_t kSketchBytesMax = RecordLoader::kStringBytesMax;
 
 // True for a valid error rate or probability.
 constexpr bool IsProperFraction(double value) { return value > 0 && value < 1; }

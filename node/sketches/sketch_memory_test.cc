@@ -8,7 +8,7 @@
 
 #include "gtest/gtest.h"
 #include "node/data/memory_mover.h"
-#include "node/sketches/block.h"
+#include "node/records/block.h"
 #include "node/sketches/testing/sketch_helpers.h"
 
 namespace slotmesh::node {

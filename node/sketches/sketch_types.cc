@@ -30,7 +30,7 @@ namespace {
 // sketches have equal bytes, so copies and digests are made from them too.
 class StoredSketchType : public ExtensionType {
  public:
-  explicit StoredSketchType(const SketchFormat& format)
+  explicit StoredSketchType(const RecordFormat& format)
       : format_(format), id_(TypeId::Of(format.name, format.version)) {}
 
   std::string_view name() const final { return format_.name; }
@@ -76,7 +76,7 @@ class StoredSketchType : public ExtensionType {
     }
   }
 
-  SketchFormat format_;
+  RecordFormat format_;
   uint64_t id_;
 };
 

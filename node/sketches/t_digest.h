@@ -20,7 +20,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "node/data/memory_mover.h"
-#include "node/sketches/block.h"
+#include "node/records/block.h"
 #include "node/sketches/sketch.h"
 
 namespace slotmesh::node {

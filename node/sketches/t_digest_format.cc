@@ -6,7 +6,7 @@
 #include <span>
 #include <utility>
 
-#include "node/sketches/sketch_loader.h"
+#include "node/records/record_loader.h"
 #include "node/sketches/t_digest.h"
 
 namespace slotmesh::node {
@@ -38,7 +38,7 @@ bool IsCountUpTo(double value, double most) {
   return value >= 1 && value <= most && value == std::trunc(value);
 }
 
-class TDigestLoader : public SketchLoader {
+class TDigestLoader : public RecordLoader {
  public:
   TDigestLoader() {
     Expect({&compression_, &extremes_.min, &extremes_.max, &capacity_, &count_, &unmerged_,
@@ -101,8 +101,8 @@ class TDigestLoader : public SketchLoader {
 
 }  // namespace
 
-SketchFormat TDigestFormat() {
-  return {"TDIS-TYPE", 0, WriteTDigestRecord, SketchLoader::New<TDigestLoader>};
+RecordFormat TDigestFormat() {
+  return {"TDIS-TYPE", 0, WriteTDigestRecord, RecordLoader::New<TDigestLoader>};
 }
 
 }  // namespace slotmesh::node

@@ -4,11 +4,11 @@
 #ifndef SLOTMESH_NODE_SKETCHES_T_DIGEST_FORMAT_H_
 #define SLOTMESH_NODE_SKETCHES_T_DIGEST_FORMAT_H_
 
-#include "node/sketches/sketch_format.h"
+#include "node/records/record_format.h"
 
 namespace slotmesh::node {
 
-SketchFormat TDigestFormat();
+RecordFormat TDigestFormat();
 
 }  // namespace slotmesh::node
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "node/records/record_loader.h"
 #include "node/sketches/packed.h"
-#include "node/sketches/sketch_loader.h"
 #include "node/sketches/top_k.h"
 
 namespace slotmesh::node {
@@ -54,7 +54,7 @@ bool WriteTopKRecord(const Object& sketch, uint64_t index, RecordWriter& out) {
   return true;
 }
 
-class TopKLoader : public SketchLoader {
+class TopKLoader : public RecordLoader {
  public:
   TopKLoader() {
     Expect({&k_, &shape_.width, &shape_.depth, &decay_, &buckets_, &heap_}, &TopKLoader::OnHeap);
@@ -91,8 +91,8 @@ class TopKLoader : public SketchLoader {
 
 }  // namespace
 
-SketchFormat TopKFormat() {
-  return {"TopK-TYPE", 0, WriteTopKRecord, SketchLoader::New<TopKLoader>};
+RecordFormat TopKFormat() {
+  return {"TopK-TYPE", 0, WriteTopKRecord, RecordLoader::New<TopKLoader>};
 }
 
 }  // namespace slotmesh::node

@@ -5,11 +5,11 @@
 #ifndef SLOTMESH_NODE_SKETCHES_TOP_K_FORMAT_H_
 #define SLOTMESH_NODE_SKETCHES_TOP_K_FORMAT_H_
 
-#include "node/sketches/sketch_format.h"
+#include "node/records/record_format.h"
 
 namespace slotmesh::node {
 
-SketchFormat TopKFormat();
+RecordFormat TopKFormat();
 
 }  // namespace slotmesh::node
 

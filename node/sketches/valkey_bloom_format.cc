@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "node/records/record_loader.h"
 #include "node/sketches/packed.h"
-#include "node/sketches/sketch_loader.h"
 
 namespace slotmesh::node {
 namespace {
@@ -49,7 +49,7 @@ bool WriteValkeyBloomRecord(const Object& sketch, uint64_t index, RecordWriter& 
   return true;
 }
 
-class ValkeyBloomLoader : public SketchLoader {
+class ValkeyBloomLoader : public RecordLoader {
  public:
   ValkeyBloomLoader() {
     Expect({&layers_, &scaling_.expansion, &scaling_.error, &scaling_.tightening, &random_seed_},
@@ -94,8 +94,8 @@ bool TakeDumpedLayer(std::string_view* dump, BloomFilter& filter) {
 
 }  // namespace
 
-SketchFormat ValkeyBloomFormat() {
-  return {"bloomfltr", 1, WriteValkeyBloomRecord, SketchLoader::New<ValkeyBloomLoader>};
+RecordFormat ValkeyBloomFormat() {
+  return {"bloomfltr", 1, WriteValkeyBloomRecord, RecordLoader::New<ValkeyBloomLoader>};
 }
 
 std::unique_ptr<BloomFilter> BloomFromValkeyDump(std::string_view dump) {

@@ -8,12 +8,12 @@
 #include <memory>
 #include <string_view>
 
+#include "node/records/record_format.h"
 #include "node/sketches/bloom_filter.h"
-#include "node/sketches/sketch_format.h"
 
 namespace slotmesh::node {
 
-SketchFormat ValkeyBloomFormat();
+RecordFormat ValkeyBloomFormat();
 
 // Returns null if the argument of BF.LOAD is malformed.
 std::unique_ptr<BloomFilter> BloomFromValkeyDump(std::string_view dump);

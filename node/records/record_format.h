@@ -1,9 +1,9 @@
-// The stored format of a sketch, and the writing of it in parts.
+// The stored format of a sketch or a time series, and the writing of it in parts.
 //
 // A format divides a value into numbered records. A record has a few small items, and may end with
 // one string of any size. A part ends between records or inside such a string. Thread-compatible.
-#ifndef SLOTMESH_NODE_SKETCHES_SKETCH_FORMAT_H_
-#define SLOTMESH_NODE_SKETCHES_SKETCH_FORMAT_H_
+#ifndef SLOTMESH_NODE_RECORDS_RECORD_FORMAT_H_
+#define SLOTMESH_NODE_RECORDS_RECORD_FORMAT_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -24,23 +24,25 @@ class RecordWriter : public ItemWriter {
   void FinalString(std::string_view bytes);
   // Continues the string that BeginBytes has begun, also in an earlier record.
   void ContinueBytes(std::string_view bytes) { output_.Raw(bytes); }
+  // The key of the value. Empty if the writer does not know it.
+  std::string_view key() const { return output_.place().key; }
 
  private:
   RdbWriter& output_;
   std::string_view& pending_;
 };
 
-struct SketchFormat {
+struct RecordFormat {
   std::string_view name;
   int version;
   // Returns false, and writes nothing, if `index` is that behind the last record.
-  bool (*write_record)(const Object& sketch, uint64_t index, RecordWriter& out);
+  bool (*write_record)(const Object& value, uint64_t index, RecordWriter& out);
   std::unique_ptr<ValueLoader> (*new_loader)();
 
   // Like ValueType::SerialisePart, but without the type id.
-  bool WritePart(const Object& sketch, SerialPlace* place, size_t bytes, RdbWriter& writer) const;
+  bool WritePart(const Object& value, SerialPlace* place, size_t bytes, RdbWriter& writer) const;
 };
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_SKETCHES_SKETCH_FORMAT_H_
+#endif  // SLOTMESH_NODE_RECORDS_RECORD_FORMAT_H_

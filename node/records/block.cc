@@ -1,4 +1,4 @@
-#include "node/sketches/block.h"
+#include "node/records/block.h"
 
 #include <cstddef>
 #include <cstdlib>
@@ -19,6 +19,13 @@ absl::StatusOr<Block> Block::Zeroed(size_t size) {
   if (block.data_ == nullptr)
     return absl::ResourceExhaustedError("insufficient memory for the sketch");
   block.size_ = size;
+  return block;
+}
+
+Block Block::CopyOf(std::string_view bytes) {
+  Block block;
+  block.Resize(bytes.size());
+  bytes.copy(block.data(), bytes.size());
   return block;
 }
 

@@ -1,15 +1,16 @@
 // An array whose elements each own a Block in their field `block`, such as the layers of a filter.
 // It counts and relocates the memory of all. Elements are moved with memcpy. Thread-compatible.
-#ifndef SLOTMESH_NODE_SKETCHES_BLOCK_LIST_H_
-#define SLOTMESH_NODE_SKETCHES_BLOCK_LIST_H_
+#ifndef SLOTMESH_NODE_RECORDS_BLOCK_LIST_H_
+#define SLOTMESH_NODE_RECORDS_BLOCK_LIST_H_
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <utility>
 
 #include "node/data/memory_mover.h"
-#include "node/sketches/block.h"
+#include "node/records/block.h"
 
 namespace slotmesh::node {
 
@@ -41,6 +42,10 @@ class BlockList {
     std::destroy_at(&back());
     array_.Resize(array_.size() - sizeof(T));
   }
+  void Remove(T& element) {
+    std::rotate(&element, &element + 1, end());
+    RemoveLast();
+  }
   // The only way in which an element's block may change its size.
   void ResizeBlock(T& element, size_t size) {
     block_bytes_ -= element.block.allocated_bytes();
@@ -65,4 +70,4 @@ class BlockList {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_SKETCHES_BLOCK_LIST_H_
+#endif  // SLOTMESH_NODE_RECORDS_BLOCK_LIST_H_

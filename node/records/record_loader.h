@@ -1,10 +1,10 @@
-// The base of the sketches' loaders. It hides from them where the parts of a value end.
+// The base of the loaders of a RecordFormat. It hides from them where the parts of a value end.
 //
 // A loader is a chain of steps. Each step validates the fields that have been read, and then calls
 // Expect or Finish. It returns false for an inconsistent value. Memory is allocated in proportion
 // to the bytes that have arrived, whatever sizes the value claims. Thread-compatible.
-#ifndef SLOTMESH_NODE_SKETCHES_SKETCH_LOADER_H_
-#define SLOTMESH_NODE_SKETCHES_SKETCH_LOADER_H_
+#ifndef SLOTMESH_NODE_RECORDS_RECORD_LOADER_H_
+#define SLOTMESH_NODE_RECORDS_RECORD_LOADER_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -15,14 +15,16 @@
 #include <variant>
 #include <vector>
 
-#include "node/sketches/block.h"
+#include "node/records/block.h"
 #include "node/types/value_loader.h"
 
 namespace slotmesh::node {
 
-class SketchLoader : public ValueLoader {
+class RecordLoader : public ValueLoader {
  public:
-  ~SketchLoader() override;
+  static constexpr uint64_t kStringBytesMax = uint64_t{16} << 30;
+
+  ~RecordLoader() override;
 
   template <typename Loader>
   static std::unique_ptr<ValueLoader> New() {
@@ -31,7 +33,7 @@ class SketchLoader : public ValueLoader {
 
   bool Add(RdbReader& part) final;
   bool complete() const final { return complete_; }
-  Object* Release() final { return std::exchange(sketch_, nullptr); }
+  Object* Release() final { return std::exchange(value_, nullptr); }
 
  protected:
   using Field = std::variant<uint64_t*, double*, Block*>;
@@ -41,14 +43,14 @@ class SketchLoader : public ValueLoader {
   bool Expect(std::initializer_list<Field> fields, bool (Loader::*step)()) {
     fields_ = fields;
     fields_read_ = 0;
-    step_ = static_cast<bool (SketchLoader::*)()>(step);
+    step_ = static_cast<bool (RecordLoader::*)()>(step);
     return true;
   }
-  // Expects the end of the value. Returns false if `sketch` is null.
+  // Expects the end of the value. Returns false if `value` is null.
   template <typename T>
-  bool Finish(std::unique_ptr<T> sketch) {
-    sketch_ = sketch.release();
-    return sketch_ != nullptr;
+  bool Finish(std::unique_ptr<T> value) {
+    value_ = value.release();
+    return value_ != nullptr;
   }
 
  private:
@@ -57,13 +59,13 @@ class SketchLoader : public ValueLoader {
 
   std::vector<Field> fields_;
   size_t fields_read_ = 0;
-  bool (SketchLoader::*step_)() = nullptr;
+  bool (RecordLoader::*step_)() = nullptr;
   uint64_t missing_bytes_ = 0;  // The rest of the current string.
   std::string staged_;          // The start of the current string, until its block is allocated.
-  Object* sketch_ = nullptr;    // Owned.
+  Object* value_ = nullptr;     // Owned.
   bool complete_ = false;
 };
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_SKETCHES_SKETCH_LOADER_H_
+#endif  // SLOTMESH_NODE_RECORDS_RECORD_LOADER_H_

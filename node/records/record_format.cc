@@ -1,4 +1,4 @@
-#include "node/sketches/sketch_format.h"
+#include "node/records/record_format.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -14,7 +14,7 @@ void RecordWriter::FinalString(std::string_view bytes) {
   pending_ = bytes;
 }
 
-bool SketchFormat::WritePart(const Object& sketch, SerialPlace* place, size_t bytes,
+bool RecordFormat::WritePart(const Object& value, SerialPlace* place, size_t bytes,
                              RdbWriter& writer) const {
   std::string_view pending(static_cast<const char*>(place->at), place->further[0]);
   RecordWriter out(writer, &pending);
@@ -25,7 +25,7 @@ bool SketchFormat::WritePart(const Object& sketch, SerialPlace* place, size_t by
       const std::string_view piece = pending.substr(0, bytes - written);
       writer.Raw(piece);
       pending.remove_prefix(piece.size());
-    } else if (!write_record(sketch, place->next++, out)) {
+    } else if (!write_record(value, place->next++, out)) {
       out.End();
       return true;
     }

@@ -1,8 +1,8 @@
-// One allocation of a sketch. Unlike a vector's, it can fail, a MemoryMover can move it, and its
+// One allocation of a value. Unlike a vector's, it can fail, a MemoryMover can move it, and its
 // pages stay untouched until they are used. A Block itself may be moved with memcpy.
 // Thread-compatible.
-#ifndef SLOTMESH_NODE_SKETCHES_BLOCK_H_
-#define SLOTMESH_NODE_SKETCHES_BLOCK_H_
+#ifndef SLOTMESH_NODE_RECORDS_BLOCK_H_
+#define SLOTMESH_NODE_RECORDS_BLOCK_H_
 
 #include <cstddef>
 #include <cstdlib>
@@ -20,6 +20,8 @@ class Block {
  public:
   // Returns ResourceExhausted if the allocator fails.
   static absl::StatusOr<Block> Zeroed(size_t size);
+  // A failure is fatal, as in Resize().
+  static Block CopyOf(std::string_view bytes);
 
   Block() = default;
   Block(Block&& other) noexcept { *this = std::move(other); }
@@ -56,4 +58,4 @@ class Block {
 
 }  // namespace slotmesh::node
 
-#endif  // SLOTMESH_NODE_SKETCHES_BLOCK_H_
+#endif  // SLOTMESH_NODE_RECORDS_BLOCK_H_
