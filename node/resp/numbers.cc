@@ -116,12 +116,30 @@ struct Decimal {
   int exponent = 0;
 };
 
+// Most prices and measurements have few decimal places, and need no general algorithm. No two
+// numbers of at most 15 digits read as the same double, so these digits are the shortest.
+bool FindShortDecimal(double magnitude, Decimal* decimal) {
+  constexpr int kPlaces = 6;
+  constexpr double kScale = 1e6;
+  if (magnitude >= 1e9) return false;
+  const int64_t scaled = std::llrint(magnitude * kScale);
+  if (scaled == 0 || static_cast<double>(scaled) / kScale != magnitude) return false;
+  char text[kInt64TextMax] = {};
+  int count = static_cast<int>(FormatInt64(scaled, text));
+  decimal->exponent = count - 1 - kPlaces;
+  while (text[count - 1] == '0') --count;
+  decimal->count = count;
+  std::memcpy(decimal->digits, text, sizeof(decimal->digits));
+  return true;
+}
+
 // The shortest that reads back as the number. REQUIRES: finite, not negative.
 Decimal DecimalOf(double magnitude) {
+  Decimal decimal;
+  if (FindShortDecimal(magnitude, &decimal)) return decimal;
   char text[kDoubleTextMax];  // "1.25e-07"
   const char* const end =
       std::to_chars(text, std::end(text), magnitude, std::chars_format::scientific).ptr;
-  Decimal decimal;
   const char* p = text;
   int count = 0;  // As a field, it would be loaded again after each store of a character.
   for (; *p != 'e'; ++p) {
@@ -238,6 +256,25 @@ size_t FormatDouble(double value, char* out) {
   char* p = out;
   if (std::signbit(value)) *p++ = '-';
   return static_cast<size_t>(PutDecimal(DecimalOf(std::abs(value)), p) - out);
+}
+
+size_t FormatSampleValue(double value, char* out) {
+  constexpr double kPlainEnd = 1e16;
+  const auto put = [out](std::string_view text) { return text.copy(out, text.size()); };
+  if (std::isnan(value)) return put("NaN");
+  if (std::isinf(value)) return put(value > 0 ? "Infinity" : "-Infinity");
+  const double magnitude = std::abs(value);
+  if (magnitude < kPlainEnd && value == std::trunc(value)) return FormatDouble(value, out);
+  const auto [digits, count, exponent] = DecimalOf(magnitude);
+  const bool is_plain = magnitude >= 1 && magnitude < kPlainEnd;
+  const int before_point = is_plain ? exponent + 1 : 1;
+  char* p = out;
+  if (value < 0) *p++ = '-';
+  p = Put(digits, before_point, p);
+  if (count > before_point) p = Put(digits + before_point, count - before_point, Put(".", 1, p));
+  if (is_plain) return static_cast<size_t>(p - out);
+  *p++ = 'E';
+  return static_cast<size_t>(p - out) + FormatInt64(exponent, p);
 }
 
 size_t FormatDouble17(double value, char* out) {

@@ -36,6 +36,8 @@ size_t FormatUint64(uint64_t value, char* out);
 // "1.5e-6", "1e+19". Whole numbers up to 2^62 have all their digits ("123456789012345680"). "inf",
 // "-inf", "nan", "-0".
 size_t FormatDouble(double value, char* out);
+// The same digits in the notation of RedisTimeSeries: "1.5", "5E-1", "1E16", "Infinity", "NaN".
+size_t FormatSampleValue(double value, char* out);
 // printf's %.17g.
 size_t FormatDouble17(double value, char* out);
 // %.17Lf without trailing zeros; "inf", "-inf". What INCRBYFLOAT stores and replies.

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <charconv>
 #include <cmath>
 #include <cstdio>
 #include <cstring>
@@ -115,6 +116,38 @@ TEST(NumbersTest, DoubleTextIsTheShortestInValkeysNotation) {
       {NAN, "nan"},
   };
   for (const auto& [value, text] : kTexts) EXPECT_EQ(DoubleText(value), text);
+}
+
+TEST(NumbersTest, SampleValuesHaveTheNotationOfRedisTimeSeries) {
+  const std::pair<double, const char*> kTexts[] = {
+      {0, "0"},
+      {-12.25, "-12.25"},
+      {0.5, "5E-1"},
+      {-2.0 / 3, "-6.666666666666666E-1"},
+      {1e15, "1000000000000000"},
+      {1e16, "1E16"},
+      {1.5e300, "1.5E300"},
+      {-INFINITY, "-Infinity"},
+      {NAN, "NaN"},
+  };
+  char text[kDoubleTextMax];
+  for (const auto& [value, expected] : kTexts)
+    EXPECT_EQ(std::string_view(text, FormatSampleValue(value, text)), expected);
+}
+
+TEST(NumbersTest, ShortDecimalsAndTheirNeighboursHaveTheShortestDigits) {
+  std::mt19937_64 random(7);
+  for (int i = 0; i < 20000; ++i) {
+    const double value = 1 + static_cast<double>(random() >> (13 + i % 50)) / 1e6;
+    for (const double one : {value, std::nextafter(value, INFINITY)}) {
+      char text[kDoubleTextMax];
+      char expected[kDoubleTextMax];
+      char* const end =
+          std::to_chars(expected, std::end(expected), one, std::chars_format::fixed).ptr;
+      ASSERT_EQ(std::string_view(text, FormatSampleValue(one, text)),
+                std::string_view(expected, end));
+    }
+  }
 }
 
 TEST(NumbersTest, DoublesReadBackTheSame) {
