@@ -31,7 +31,7 @@ _PLACES = {
 }
 _HEADINGS = {"bf": "Bloom filter", "cf": "Cuckoo filter", "cms": "Count-min sketch",
              "hyperloglog": "HyperLogLog", "json": "JSON", "pubsub": "Pub/Sub",
-             "tdigest": "T-digest", "topk": "Top-K"}
+             "tdigest": "T-digest", "timeseries": "Time series", "topk": "Top-K"}
 
 
 def syntax(argument: Row) -> str:

@@ -22,6 +22,7 @@ KINDS = {
     "vector sets": ("call('VADD', key, 'VALUES', 2, 1, i, 'a', 'SETATTR', text)", 520),
     "JSON documents": ("call('JSON.SET', key, '$', cjson.encode({a = text, b = i}))", 190),
     "Bloom filters": ("call('BF.ADD', key, i)", 330),
+    "time series": ("call('TS.ADD', key, i, i)", 330),
 }
 _BATCH = 5000
 

@@ -6,7 +6,7 @@ from harness.node import Node
 from harness.settings import ROOT
 
 # The built-in families, which MODULE LIST shows behind the loaded modules.
-BUILT_IN = ["ReJSON", "bf", "search"]
+BUILT_IN = ["ReJSON", "bf", "timeseries", "search"]
 # The commands that the built-in search knows only to refuse them.
 REFUSED_SEARCH_COMMANDS = """
     ft.add ft.del ft.dictadd ft.dictdel ft.dictdump ft.get ft.mget ft.spellcheck ft.sugadd ft.sugdel

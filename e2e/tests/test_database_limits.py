@@ -178,7 +178,8 @@ class ByteCountTest(SinglePortTest):
         table = re.search(rb"table bytes: (\d+)", self.client.call("DEBUG", "HTSTATS", 0))
         # DEBUG HTSTATS also counts the table's header and the pointer to it.
         expected = entries + int(table.group(1)) - 72
-        self.assertEqual(gauge(self.node, "bytes", 0), expected, after)
+        labels = int(self.node.info("search")["search_used_memory_indexes"])
+        self.assertEqual(gauge(self.node, "bytes", 0), expected + labels, after)
 
     def test_after_random_commands_of_every_family(self):
         names = {name for family in DATA_FAMILIES for name in FAMILIES[family]} - BEYOND_KEYS

@@ -39,7 +39,7 @@ class ReplacedFamiliesTest(BackupTest):
                 self.assertEqual(module_names(node), BUILT_IN)
                 self.assertEqual(client.call("BF.EXISTS", "key", "a"), 0)
                 client.call("MODULE", "LOAD", RIVAL, name, *names)
-                self.assertEqual(module_names(node), [name, "ReJSON", "search"])
+                self.assertEqual(module_names(node), [name, "ReJSON", "timeseries", "search"])
                 self.assertIn("unknown command", str(client.try_call("BF.EXISTS", "key", "a")))
                 self.assertIn("unknown type", str(client.try_call("SCAN", 0, "TYPE", "MBbloom--")))
                 if "type" not in names:
@@ -50,10 +50,11 @@ class ReplacedFamiliesTest(BackupTest):
         for name in ("get", "set"):
             node.call("MODULE", "LOAD", RIVAL, name, "command", f"json.{name}")
         node.call("MODULE", "UNLOAD", "get")
-        self.assertEqual(module_names(node), ["set", "bf", "search"])
+        self.assertEqual(module_names(node), ["set", "bf", "timeseries", "search"])
         self.assertEqual(node.call("HELLO", 2)[-1], [
             [b"name", name, b"ver", version, b"path", b"", b"args", []]
-            for name, version in ((b"set", 1), (b"bf", 80800), (b"search", 80800))])
+            for name, version in ((b"set", 1), (b"bf", 80800), (b"timeseries", 80800),
+                                  (b"search", 80800))])
         node.call("MODULE", "UNLOAD", "set")
         self.assertEqual(node.call("JSON.SET", "key", "$", 1), "OK")
         self.assertIn(b"module:name=ReJSON,ver=80800,", node.call("INFO", "modules"))
@@ -66,7 +67,7 @@ class ReplacedFamiliesTest(BackupTest):
         node.call("MODULE", "LOAD", RIVAL, "other", "command", "bf.add")
         self.assertEqual(node.call("BF.ADD", "key"), b"rival", "a module sees no built-in value")
         self.restart(node, " ".join(["loadmodule", RIVAL, *JSON_RIVAL]))
-        self.assertEqual(module_names(node), ["json", "bf", "search"])
+        self.assertEqual(module_names(node), ["json", "bf", "timeseries", "search"])
         self.assertEqual(node.call("JSON.GET", "key"), b"[1,2]")
         self.restart(node, "")
         self.assertEqual(node.call("JSON.ARRLEN", "key"), 2)
@@ -124,7 +125,7 @@ class ReplacedFamiliesTest(BackupTest):
         off.stop()
         off.options["builtin-sketches"] = "no"
         off.start()
-        self.assertEqual(module_names(off), ["ReJSON", "search"])
+        self.assertEqual(module_names(off), ["ReJSON", "timeseries", "search"])
         self.await_findings({"modules-differ"})
         report = self.tool("check", code=None)
         self.assertIn("the module 'json' is missing", report)

@@ -32,7 +32,8 @@ namespace slotmesh::bus {
 //   6  gossip names the ledger's leader, which is the hub of a large cluster and forwards beats
 //   7  replication and slot moves carry the values and commands of JSON and the sketches
 //   8  search indexes have further options; the relay carries fieldsets; members share ACL roles
-inline constexpr uint32_t kProtocolVersion = 8;
+//   9  replication, slot moves and the calls of search carry time series
+inline constexpr uint32_t kProtocolVersion = 9;
 inline constexpr uint32_t kProtocolOldest = 1;  // That this build still speaks.
 
 // The same numbers as bus.proto's Kind.

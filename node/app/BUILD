@@ -46,6 +46,7 @@ cc_folder(
         "//node/replication",
         "//node/resp",
         "//node/search/commands",
+        "//node/search/labels",
         "//node/snapshot",
         "//node/stats",
         "//node/tls",

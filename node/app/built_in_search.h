@@ -12,6 +12,7 @@
 #include "node/engine/extension_family.h"
 #include "node/member/cluster_node.h"
 #include "node/search/commands/search.h"
+#include "node/search/labels/label_search.h"
 
 namespace slotmesh::node {
 
@@ -28,6 +29,7 @@ class BuiltInSearch final : private search::Membership {
   }
 
   ExtensionFamily AsExtension();
+  timeseries::LabelQueries& label_queries() { return labels_; }
   // The bytes that do not count against maxmemory.
   uint64_t uncounted_bytes() const {
     return family_.indexes.bytes().uncounted + family_.query_memory.bytes();
@@ -39,6 +41,9 @@ class BuiltInSearch final : private search::Membership {
   slots::NodeId self() const override { return cluster_->id(); }
   const ClusterPicture& picture() const override { return cluster_->state().picture(); }
   slots::SlotSet ReadableSlots() const override { return cluster_->state().ReadableSlots(); }
+  bool AreReadable(const slots::SlotSet& slots) const override {
+    return cluster_->state().AreReadable(slots);
+  }
   bool Send(const slots::NodeId& to, std::string frame) override {
     return cluster_->router().Send(to, std::move(frame));
   }
@@ -46,6 +51,7 @@ class BuiltInSearch final : private search::Membership {
   Engine& engine_;
   ClusterNode* const cluster_;
   search::SearchFamily family_;
+  search::LabelSearch labels_{family_};
 };
 
 }  // namespace slotmesh::node

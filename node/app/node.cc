@@ -52,7 +52,7 @@ void LogOwnUsers(const Engine& engine, Log& log) {
 
 }  // namespace
 
-absl::Status Node::Parts::AddSearch() {
+absl::Status Node::Parts::AddBuiltInFamilies() {
   // FT.DROPINDEX DD deletes keys, for which clients may wait.
   const auto post = [this](std::function<void()> task) {
     executor.Post([this, task = std::move(task)] {
@@ -65,7 +65,11 @@ absl::Status Node::Parts::AddSearch() {
                                            cluster.get());
   server_family.write_search_info = [this](InfoText& text) { search->WriteInfo(text); };
   memory_limit.AddUncounted([this] { return search->uncounted_bytes(); });
-  return modules.part<modules::BuiltInFamilies>().Add(search->AsExtension());
+  auto& built_in = modules.part<modules::BuiltInFamilies>();
+  for (ExtensionFamily& family : ExtensionFamilies(&search->label_queries())) {
+    RETURN_IF_ERROR(built_in.Add(std::move(family)));
+  }
+  return built_in.Add(search->AsExtension());
 }
 
 absl::Status Node::Parts::AddFamilies() {
@@ -73,10 +77,7 @@ absl::Status Node::Parts::AddFamilies() {
     const absl::Status status = registry.AddFamily(rows, nullptr);
     if (!status.ok()) return status;
   }
-  for (ExtensionFamily& family : ExtensionFamilies()) {
-    RETURN_IF_ERROR(modules.part<modules::BuiltInFamilies>().Add(std::move(family)));
-  }
-  RETURN_IF_ERROR(AddSearch());
+  RETURN_IF_ERROR(AddBuiltInFamilies());
   const std::pair<absl::Span<const CommandSpec>, void*> families[] = {
       {GenericCommands(), &generic_family},
       {MigrateCommands(), &migrate_family},

@@ -93,7 +93,7 @@ struct Node::Parts {
   void ReportProgress();
   SnapshotHost MakeSnapshotHost();
   absl::Status AddFamilies();
-  absl::Status AddSearch();
+  absl::Status AddBuiltInFamilies();
   void HandleSignals();
   void Stop(int signal);
   void SetLimits();

@@ -8,6 +8,7 @@ cc_folder(
     name = "config",
     deps = [
         "//node/resp",
+        "//node/timeseries",
         "//slots",
         "@absl",
     ],

@@ -264,6 +264,7 @@ struct Config {
   int64_t stream_idmp_duration = 100, stream_idmp_maxsize = 100;
   int64_t array_slice_size = 4096, array_sparse_kmin = 5, array_sparse_kmax = 10;
   bool builtin_json = true, builtin_sketches = true, builtin_search = true;
+  bool builtin_timeseries = true;
   int64_t search_timeout = 30'000, search_default_dialect = 1;
   int64_t search_max_search_results = 1'000'000, search_max_aggregate_results = 1'000'000;
   uint64_t search_max_query_memory = 0;
@@ -272,6 +273,14 @@ struct Config {
   int64_t bf_initial_size = 100, bf_expansion_factor = 2;
   int64_t cf_bucket_size = 2, cf_initial_size = 1024, cf_max_iterations = 20;
   int64_t cf_expansion_factor = 1, cf_max_expansions = 32;
+  int64_t ts_retention_policy = 0, ts_chunk_size_bytes = 4096, ts_ignore_max_time_diff = 0;
+  double ts_ignore_max_val_diff = 0;
+  uint8_t ts_duplicate_policy = 1;  // A timeseries::DuplicatePolicy.
+  bool ts_uncompressed = false;
+  std::string ts_compaction_policy;
+  int64_t ts_num_threads = 3;
+  std::string ts_libmr_protocol = "INTERNAL";
+  bool ts_topology_events = true;
   bool vset_force_single_threaded_execution = false;
 
   // Persistence.

@@ -61,6 +61,8 @@ builtin-sketches:
   meaning: >-
     With `no`, the node lacks the types and commands of `BF.`, `CF.`, `CMS.`, `TOPK.` and
     `TDIGEST.`, unless a module brings them.
+builtin-timeseries:
+  meaning: With `no`, the node has no time series and no `TS.` commands, unless a module brings them.
 cf-bucket-size:
   meaning: The default number of items in a bucket of a cuckoo filter.
 cf-expansion-factor:
@@ -161,6 +163,27 @@ pipeline-slice-us:
   meaning: >-
     Microseconds for which the requests of one connection run before other clients get their turn.
     With `0`, all requests that were read together run without a break, as in Valkey.
+ts-chunk-size-bytes:
+  values: a multiple of 8 from 48 to 1048576
+  meaning: The default size of a time series' chunks. A late sample encodes one chunk again.
+ts-compaction-policy:
+  values: "`aggregator:bucket:retention[:alignment]`, with `;` between rules"
+  meaning: >-
+    The compaction rules of each series that a write creates, such as `avg:1M:30d`. The units are
+    `m` for milliseconds, `s`, `M` for minutes, `h` and `d`.
+ts-duplicate-policy:
+  meaning: The default for what a second sample with the same timestamp does.
+ts-encoding:
+  meaning: The encoding of the series that `ts-compaction-policy` creates.
+ts-ignore-max-time-diff:
+  meaning: >-
+    The default for the milliseconds of `IGNORE`. With the policy `last`, a sample is ignored if it
+    is this near to the latest one, and within `ts-ignore-max-val-diff` of its value.
+ts-ignore-max-val-diff:
+  values: a number from 0 up
+  meaning: The default for the difference of values in `IGNORE`.
+ts-retention-policy:
+  meaning: The default retention of a time series in milliseconds. With 0, samples never expire.
 user-limits:
   values: pairs of a user and its limits
   meaning: >-

@@ -6,6 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "node/config/directive_rows.h"
 #include "node/config/enum_names.h"
+#include "node/config/extension_fields.h"
 #include "node/config/seed_address.h"
 #include "node/config/special_fields.h"
 #include "node/resp/output_buffer.h"
@@ -235,6 +236,7 @@ constexpr Directive kTable[] = {
     Bool("builtin-json", "", kImmutable | kSharedAtStart, kLive, &Config::builtin_json),
     Bool("builtin-sketches", "", kImmutable | kSharedAtStart, kLive, &Config::builtin_sketches),
     Bool("builtin-search", "", kImmutable | kSharedAtStart, kLive, &Config::builtin_search),
+    Bool("builtin-timeseries", "", kImmutable | kSharedAtStart, kLive, &Config::builtin_timeseries),
     Int("search-timeout", "", 0, kLive, &Config::search_timeout, 0, kLongMax),
     Int("search-default-dialect", "", 0, kLive, &Config::search_default_dialect, 1, 2),
     Int("search-max-search-results", "", 0, kLive, &Config::search_max_search_results, 0,
@@ -251,6 +253,17 @@ constexpr Directive kTable[] = {
     Int("cf-max-iterations", "", 0, kLive, &Config::cf_max_iterations, 1, 65535),
     Int("cf-expansion-factor", "", 0, kLive, &Config::cf_expansion_factor, 0, 32768),
     Int("cf-max-expansions", "", 0, kLive, &Config::cf_max_expansions, 1, 65536),
+    Int("ts-retention-policy", "", 0, kLive, &Config::ts_retention_policy, 0, kLongMax),
+    Special("ts-chunk-size-bytes", "", 0, kLive, fields::kChunkSize),
+    Enum<&Config::ts_duplicate_policy>("ts-duplicate-policy", "", 0, kLive, kDuplicatePolicies),
+    Int("ts-ignore-max-time-diff", "", 0, kLive, &Config::ts_ignore_max_time_diff, 0, kLongMax),
+    Special("ts-ignore-max-val-diff", "", 0, kLive, fields::kIgnoredDifference),
+    Text("ts-compaction-policy", "", 0, kLive, &Config::ts_compaction_policy,
+         &fields::CompactionPolicy),
+    Enum<&Config::ts_uncompressed>("ts-encoding", "", 0, kLive, kChunkEncodings),
+    Int("ts-num-threads", "", 0, kNever, &Config::ts_num_threads, 1, 16),
+    Text("ts-libmr-protocol", "", kImmutable, kNever, &Config::ts_libmr_protocol),
+    Bool("ts-topology-events", "", 0, kNever, &Config::ts_topology_events),
     Size("stream-node-max-bytes", "", 0, kLive, &Config::stream_node_max_bytes, 0, kLongMax),
     Int("stream-node-max-entries", "", 0, kLive, &Config::stream_node_max_entries, 0, kLongMax),
     Int("stream-idmp-duration", "", 0, kLive, &Config::stream_idmp_duration, 1, 86400),

@@ -30,6 +30,9 @@ inline constexpr EnumName kPubsubDefaults[] = {{"allchannels", 1}, {"resetchanne
 inline constexpr EnumName kTlsAuths[] = {{"no", 0}, {"yes", 1}, {"optional", 2}};
 inline constexpr EnumName kActiveDefrags[] = {{"no", 0}, {"yes", 1}, {"auto", 2}};
 inline constexpr EnumName kBloomFormats[] = {{"redis", 0}, {"valkey", 1}};
+inline constexpr EnumName kDuplicatePolicies[] = {{"block", 1}, {"last", 2}, {"first", 3},
+                                                  {"min", 4},   {"max", 5},  {"sum", 6}};
+inline constexpr EnumName kChunkEncodings[] = {{"compressed", 0}, {"uncompressed", 1}};
 inline constexpr EnumName kTlsUsers[] = {{"CN", 1}, {"URI", 2}, {"off", 0}};
 inline constexpr EnumName kConfigSaves[] = {{"sync", 0}, {"best-effort", 1}};
 inline constexpr EnumName kEndpointTypes[] = {{"ip", 0}, {"hostname", 1}, {"unknown-endpoint", 2}};

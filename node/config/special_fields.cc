@@ -311,16 +311,6 @@ std::vector<std::string> DirLines(const Config& config) { return {QuoteArg(GetDi
 
 // hz <n>: any number that is not negative, brought between 1 and 500.
 
-std::string GetErrorRate(const Config& config) { return DoubleText(config.bf_error_rate); }
-
-absl::Status SetErrorRate(DirectiveWords words, bool, Config* config) {
-  constexpr double kRateMax = 0.25;  // Redis lowers a higher rate to this one.
-  const double rate = ParseDouble(words[0]).value_or(0);
-  if (rate <= 0 || rate >= 1) return BadField("argument must be between 0 and 1 exclusive");
-  config->bf_error_rate = std::min(rate, kRateMax);
-  return absl::OkStatus();
-}
-
 std::string GetHz(const Config& config) { return StrCat(config.hz); }
 
 absl::Status SetHz(DirectiveWords words, bool append, Config* config) {

@@ -35,8 +35,6 @@ absl::Status SetDir(DirectiveWords words, bool append, Config* config);
 Lines DirLines(const Config& config);
 std::string GetHz(const Config& config);
 absl::Status SetHz(DirectiveWords words, bool append, Config* config);
-std::string GetErrorRate(const Config& config);
-absl::Status SetErrorRate(DirectiveWords words, bool append, Config* config);
 std::string GetSlotStats(const Config& config);
 absl::Status SetSlotStats(DirectiveWords words, bool append, Config* config);
 absl::Status SetSeeds(DirectiveWords words, bool append, Config* config);
@@ -77,7 +75,6 @@ inline constexpr SpecialField kOomValues = {&GetOomValues, &SetOomValues, nullpt
 inline constexpr SpecialField kReplicaOf = {&GetReplicaOf, &SetReplicaOf, &ReplicaOfLines};
 inline constexpr SpecialField kDir = {&GetDir, &SetDir, &DirLines};
 inline constexpr SpecialField kHz = {&GetHz, &SetHz, nullptr};
-inline constexpr SpecialField kErrorRate = {&GetErrorRate, &SetErrorRate, nullptr};
 inline constexpr SpecialField kSlotStats = {&GetSlotStats, &SetSlotStats, nullptr};
 inline constexpr SpecialField kUserLimits = {&GetUserLimits, &SetUserLimits, &UserLimitLines};
 inline constexpr SpecialField kUsers = {&GetNothing, &AddUser, nullptr};

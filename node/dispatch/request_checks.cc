@@ -13,6 +13,7 @@
 #include "node/engine/single_port.h"
 #include "node/engine/too_few_copies.h"
 #include "node/resp/errors.h"
+#include "node/types/extension_type.h"
 #include "slots/base/strings.h"
 #include "slots/whole_slots.h"
 
@@ -303,11 +304,14 @@ Verdict ServerTakesWrites(Request& r) {
 }
 
 Verdict MembersKnowTypes(Request& r) {
-  const auto writes_extension = [](const Command& command, Args) {
-    return IsExtensionRow(command.spec()) && Has(command.flags(), Flag::kWrite);
-  };
-  if (!Has(r.flags(), Flag::kWrite) || !AnyCommand(r, writes_extension)) return kPass;
-  return r.engine.role->AdmitExtensionWrite();
+  if (!Has(r.flags(), Flag::kWrite)) return kPass;
+  uint32_t protocol = 0;
+  AnyCommand(r, [&](const Command& command, Args) {
+    if (IsExtensionRow(command.spec()) && Has(command.flags(), Flag::kWrite))
+      protocol = std::max({protocol, command.spec().protocol, kExtensionTypesProtocol});
+    return false;
+  });
+  return protocol == 0 ? kPass : r.engine.role->AdmitExtensionWrite(protocol);
 }
 
 Verdict DataIsNotStale(Request& r) {

@@ -261,6 +261,16 @@ bool AccessControl::AllowsPrefix(const Client& client, const Command& command, A
   });
 }
 
+std::vector<AclSelector> AccessControl::SelectorsFor(const Client& client, const Command& command,
+                                                     Args args) {
+  AclRequest request = RequestOf(command, args, client.ShownDatabase());
+  std::vector<AclSelector> allowing;
+  for (const AclSelector& selector : client.user->selectors()) {
+    if (selector.Check(request).allowed()) allowing.push_back(selector);
+  }
+  return allowing;
+}
+
 std::string AccessControl::Explain(const AclVerdict& verdict, const AclUser& user,
                                    const Command& command, Args args, bool detail) {
   const auto refused = [&](std::string_view what) {

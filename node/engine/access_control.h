@@ -106,6 +106,9 @@ class AccessControl {
   // True if one selector allows the request, and that access to all keys with the prefix.
   static bool AllowsPrefix(const Client& client, const Command& command, Args args,
                            std::string_view prefix, AclAccess access);
+  // The selectors of the client's user that allow the request. REQUIRES: the client has a user.
+  static std::vector<AclSelector> SelectorsFor(const Client& client, const Command& command,
+                                               Args args);
   // "User alice has no permissions to run the 'get' command"; with `detail`, which key it is.
   static std::string Explain(const AclVerdict& verdict, const AclUser& user, const Command& command,
                              Args args, bool detail);

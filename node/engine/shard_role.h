@@ -50,8 +50,8 @@ class ShardRole {
 
   // Decides whether a request that names, reads or writes keys may run on this node now.
   virtual Verdict Admit(const SlotRequest& request, const Client& client) = 0;
-  // Refuses writes of extension types while a member could not replicate or load them.
-  virtual Verdict AdmitExtensionWrite() const = 0;
+  // Refuses a write of an extension type while a member's protocol version is below the type's.
+  virtual Verdict AdmitExtensionWrite(uint32_t protocol) const = 0;
   // True while replies to writes may be sent (SAFETY 7). Otherwise the caller closes the connection
   // (SAFETY 16).
   virtual bool MayAcknowledge() = 0;
@@ -91,6 +91,8 @@ class ShardRole {
 
   // --- Slot moves. ---
 
+  // True while the slot moves key by key, so that another node may have some of its keys.
+  virtual bool IsOpen(slots::Slot slot) const = 0;
   // True while this node holds staged data of a slot move. No RDB file contains that data.
   virtual bool StagesMoves() const = 0;
   // Discards the staged data, because a full copy replaces this node's data.
@@ -124,7 +126,7 @@ class StandaloneRole : public ShardRole {
   StandaloneRole() : ShardRole(/*in_cluster=*/false) {}
 
   Verdict Admit(const SlotRequest&, const Client&) override { return std::nullopt; }
-  Verdict AdmitExtensionWrite() const override { return std::nullopt; }
+  Verdict AdmitExtensionWrite(uint32_t) const override { return std::nullopt; }
   bool MayAcknowledge() override { return true; }
   int64_t LeaseEndNanos() const override { return INT64_MAX; }
   bool MayChange(slots::Slot) override { return true; }
@@ -138,6 +140,7 @@ class StandaloneRole : public ShardRole {
   std::string ProcessName() const override { return {}; }
   bool MayTakeOver(const ReplicaAddress&) const override { return true; }
   bool HandOver(const ReplicaAddress&, std::function<void(bool)>) override { return false; }
+  bool IsOpen(slots::Slot) const override { return false; }
   bool StagesMoves() const override { return false; }
   void DropStaged() override {}
   bool ServesSlots() const override { return false; }

@@ -92,14 +92,27 @@ Verdict UndoLog::Prepare(Client& client, const Command& command, Args args,
   // Held events count too, and only a write can be refused for them.
   if (!Charge(0)) return TooLarge(command);
   CommandContext ctx(*engine_, client, command, args, RequestOrigin::kScript);
-  if (single_key != nullptr) return SaveKey(ctx, args, command.single_key(), *single_key);
+  if (single_key != nullptr) return SaveNamedKey(ctx, args, command.single_key(), *single_key);
   for (const slots::KeyRef& key : WrittenKeys(command, args)) {
-    if (Verdict refusal = SaveKey(ctx, args, key.word, ctx.Hash(args[key.word]))) return refusal;
+    if (Verdict refusal = SaveNamedKey(ctx, args, key.word, ctx.Hash(args[key.word])))
+      return refusal;
   }
   return std::nullopt;
 }
 
-Verdict UndoLog::SaveKey(CommandContext& ctx, Args args, size_t word, const HashedKey& key) {
+Verdict UndoLog::SaveNamedKey(CommandContext& ctx, Args args, size_t word, const HashedKey& key) {
+  return SaveKey(ctx, key, [&](const Entry& entry, size_t bytes_max) -> std::unique_ptr<SavedPart> {
+    const SavePart save_part = ctx.command().spec().save_part;
+    if (save_part == nullptr) return nullptr;
+    const uint64_t reply_begin = ctx.reply().buffer().end_position();
+    std::unique_ptr<SavedPart> part = save_part({ctx, args, word, entry, bytes_max});
+    ctx.reply().buffer().TruncateTo(reply_begin);
+    ctx.reply().ClearErrors();
+    return part;
+  });
+}
+
+Verdict UndoLog::SaveKey(CommandContext& ctx, const HashedKey& key, MakePart make_part) {
   Record record{.key = {ctx.client().database, std::string(key.bytes)}};
   const auto known = saved_.find(record.key);
   if (known != saved_.end() && known->second.whole) return std::nullopt;
@@ -109,8 +122,7 @@ Verdict UndoLog::SaveKey(CommandContext& ctx, Args args, size_t word, const Hash
   if (entry == nullptr) entry = ctx.db().FindRaw(key);
   if (!Charge(kRecordBytes + 2 * key.bytes.size())) return TooLarge(ctx.command());
   if (entry != nullptr) {
-    if (Verdict refusal = SaveValue({ctx, args, word, *entry, bytes_max_ - bytes_}, &record))
-      return refusal;
+    if (Verdict refusal = SaveValue(ctx, *entry, make_part, &record)) return refusal;
   }
   const SavedKey first{.first_effect = engine_->journal.unit_size()};
   saved_.try_emplace(record.key, first).first->second.whole = record.part == nullptr;
@@ -118,20 +130,15 @@ Verdict UndoLog::SaveKey(CommandContext& ctx, Args args, size_t word, const Hash
   return std::nullopt;
 }
 
-Verdict UndoLog::SaveValue(const PartRequest& request, Record* record) {
-  CommandContext& ctx = request.ctx;
-  const Entry& entry = request.entry;
+Verdict UndoLog::SaveValue(CommandContext& ctx, const Entry& entry, MakePart make_part,
+                           Record* record) {
   const Command& command = ctx.command();
   if (entry.kind() == ValueKind::kModule || entry.has_metadata())
     return CannotUndo(command, "the key holds a module's data");
   record->access_clock = entry.access_clock();
   const size_t bytes = entry.MemoryUsage(kSizeSamples);
-  const SavePart save_part = command.spec().save_part;
-  if (bytes > kSmallValueBytes && save_part != nullptr && !entry.IsExpired(ctx.now_ms())) {
-    const uint64_t reply_begin = ctx.reply().buffer().end_position();
-    record->part = save_part(request);
-    ctx.reply().buffer().TruncateTo(reply_begin);
-    ctx.reply().ClearErrors();
+  if (bytes > kSmallValueBytes && !entry.IsExpired(ctx.now_ms())) {
+    record->part = make_part(entry, bytes_max_ - bytes_);
     if (record->part != nullptr && Charge(record->part->bytes())) return std::nullopt;
     record->part = nullptr;
   }

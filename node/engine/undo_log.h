@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "absl/container/flat_hash_map.h"
+#include "absl/functional/function_ref.h"
 #include "node/engine/command_context.h"
 #include "node/engine/refusal.h"
 #include "node/engine/saved_part.h"
@@ -37,6 +38,11 @@ class UndoLog : private NotifyListener {
   void Begin(Engine& engine, size_t bytes_max);
   // Saves what the command can change. After a refusal, the command must not run.
   Verdict Prepare(Client& client, const Command& command, Args args, const HashedKey* single_key);
+  // Saves a key that the running command is about to change, which its row need not name. After a
+  // refusal, the key must not change. `make_part` is as CommandSpec::save_part.
+  using MakePart =
+      absl::FunctionRef<std::unique_ptr<SavedPart>(const Entry& entry, size_t bytes_max)>;
+  Verdict SaveKey(CommandContext& ctx, const HashedKey& key, MakePart make_part);
   // Calls `send` at Commit(), in its order among the keyspace events.
   void Hold(std::function<void()> send) { held_.push_back({std::move(send)}); }
 
@@ -66,8 +72,8 @@ class UndoLog : private NotifyListener {
   };
 
   void OnEvent(const KeyEvent& event) override;
-  Verdict SaveKey(CommandContext& ctx, Args args, size_t word, const HashedKey& key);
-  Verdict SaveValue(const PartRequest& request, Record* record);
+  Verdict SaveNamedKey(CommandContext& ctx, Args args, size_t word, const HashedKey& key);
+  Verdict SaveValue(CommandContext& ctx, const Entry& entry, MakePart make_part, Record* record);
   // False, and counts nothing, if the bytes exceed the limit.
   bool Charge(size_t bytes);
   Verdict TooLarge(const Command& command) const;

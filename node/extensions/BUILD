@@ -8,9 +8,11 @@ cc_folder(
     deps = [
         "//node/commands/json",
         "//node/commands/sketches",
+        "//node/commands/timeseries",
         "//node/engine",
         "//node/json",
         "//node/sketches",
+        "//node/timeseries",
         "//node/types",
     ],
 )

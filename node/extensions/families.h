@@ -7,12 +7,14 @@
 
 #include <vector>
 
+#include "node/commands/timeseries/timeseries.h"
 #include "node/engine/extension_family.h"
 #include "node/types/type_settings.h"
 
 namespace slotmesh::node {
 
-std::vector<ExtensionFamily> ExtensionFamilies();
+// Without `label_queries`, which is borrowed, commands such as TS.MGET must not run.
+std::vector<ExtensionFamily> ExtensionFamilies(timeseries::LabelQueries* label_queries = nullptr);
 
 // The types of all families, for a reader of files or payloads that has no node.
 const ExtensionTypes& AllExtensionTypes();

@@ -47,6 +47,8 @@ constexpr Sample kSamples[] = {
     {"TopK-TYPE", "TOPK.RESERVE k 3", "TOPK.RESERVE k 2000 5000 3 0.9", "TOPK.INCRBY k item# 9"},
     {"TDIS-TYPE", "TDIGEST.CREATE k COMPRESSION 10", "TDIGEST.CREATE k COMPRESSION 10000",
      "TDIGEST.ADD k #"},
+    {"TSDB-TYPE", "TS.CREATE k CHUNK_SIZE 48 ENCODING UNCOMPRESSED LABELS a b",
+     "TS.CREATE k CHUNK_SIZE 1024", "TS.ADD k # 0.#"},
 };
 
 using OwnedEntry = std::unique_ptr<Entry, decltype([](Entry* entry) { Entry::Free(entry); })>;
@@ -256,7 +258,7 @@ TEST(ExtensionFamiliesTest, RowsAndDirectivesAgreeWithTheTable) {
 
 class RoleBesideOldMember : public StandaloneRole {
  public:
-  Verdict AdmitExtensionWrite() const override {
+  Verdict AdmitExtensionWrite(uint32_t /*protocol*/) const override {
     return Refusal(RefusalCode::kWritesRefused, "ERR old member");
   }
 };

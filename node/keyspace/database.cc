@@ -186,6 +186,7 @@ EntryRef Database::InsertNew(const HashedKey& key, Entry* entry) {
   table_bytes_ += table.CountedBytes();
   index_of_slots_.Add(PositionOf(key), 1);
   Count(table, {false, false}, KindsOf(*entry));
+  SignalPlaced(key, *entry);
   return {entry, &table, at};
 }
 
@@ -231,6 +232,7 @@ void Database::Place(EntryRef& ref, Entry* entry, Kinds before) {
 }
 
 Entry* Database::Remove(EntryRef& ref, const HashedKey& key) {
+  SignalLeaving(key, *ref);
   SlotTable* table = ref.table;
   table_bytes_ -= table->CountedBytes();
   Entry* entry = table->Erase(key.hash, ref.position);
@@ -296,6 +298,7 @@ void Database::SetString(EntryRef& ref, const HashedKey& key, std::string_view v
   if (!options.in_place) TellDeparture(ref, key, Departure::kOverwritten);
   const Kinds before = KindsOf(*ref);
   const bool was_string = ref->is_string();
+  if (!was_string) SignalLeaving(key, *ref);
   const UnixMillis expiry = options.keep_ttl ? ref->expiry() : options.expiry;
   if ((ref->has_metadata() && !options.in_place) || TakesLongToFree(*ref, index_)) [[unlikely]] {
     Entry* const old = ref.entry;

@@ -168,6 +168,12 @@ class Database {
     }
   }
 
+  // Tells the ExtensionListener of the entry, if it concerns it. Call after a change of labels.
+  void SignalPlaced(const HashedKey& key, const Entry& entry) const {
+    if (ListensTo(entry)) [[unlikely]]
+      shared_.extension_listener->OnPlaced(index_, key, entry);
+  }
+
   // For prefetching: the table that would hold the key. Null if its slot has none.
   const SlotTable* FindTable(const HashedKey& key) const { return TableOf(key); }
 
@@ -284,6 +290,13 @@ class Database {
   EntryRef InsertNew(const HashedKey& key, Entry* entry);
   void SignalCreated(const HashedKey& key);
   void SignalOverwritten(const HashedKey& key, bool type_changed);
+  bool ListensTo(const Entry& entry) const {
+    return entry.kind() == ValueKind::kExtension && shared_.extension_listener != nullptr;
+  }
+  void SignalLeaving(const HashedKey& key, const Entry& entry) const {
+    if (ListensTo(entry)) [[unlikely]]
+      shared_.extension_listener->OnLeaving(index_, key, entry);
+  }
   // What an entry counts as.
   struct Kinds {
     bool expires;

@@ -43,6 +43,8 @@ std::unique_ptr<SlotTable> Database::Unlink(int slot) {
   index_of_expiring_.Add(position, -static_cast<int64_t>(table->expiring));
   with_expiring_parts_ -= table->with_expiring_parts;
   table_bytes_ -= table->CountedBytes();
+  if (shared_.extension_listener != nullptr)
+    shared_.extension_listener->OnSlotUnlinked(index_, slot);
   return table;
 }
 
@@ -94,6 +96,8 @@ void Database::AdoptSlot(std::unique_ptr<SlotTable> table) {
   with_expiring_parts_ += table->with_expiring_parts;
   table_bytes_ += table->CountedBytes();
   tables_[position] = std::move(table);
+  if (shared_.extension_listener != nullptr)
+    shared_.extension_listener->OnSlotLinked(index_, first_slot_ + position);
   if (shared_.touch_listener == nullptr) return;
   shared_.touch_listener->OnSlotAdopted(index_, first_slot_ + position);
 }

@@ -101,6 +101,7 @@ void Keyspace::Swap(int a, int b) {
   second.Renumber(a);
   std::swap(first.record_, second.record_);
   std::swap(first.access_policy_, second.access_policy_);
+  if (shared_.extension_listener != nullptr) shared_.extension_listener->OnSwapped(a, b);
 }
 
 uint64_t Keyspace::size() const {

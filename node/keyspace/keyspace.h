@@ -144,6 +144,9 @@ class Keyspace {
     shared_.departure_listener = listener;
   }
   bool has_departure_listener() const { return shared_.departure_listener != nullptr; }
+  void set_extension_listener(ExtensionListener* listener) {
+    shared_.extension_listener = listener;
+  }
   void set_change_guard(ChangeGuard* guard) { shared_.change_guard = guard; }
   const ChangeGuard* change_guard() const { return shared_.change_guard; }
   void set_reclaimer(Reclaimer* reclaimer) { shared_.reclaimer = reclaimer; }

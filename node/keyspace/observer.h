@@ -67,6 +67,22 @@ class TouchListener {
   }
 };
 
+// The index of time series: hears where values of extension types are. Unlike a TouchListener, it
+// costs the writes of other types no call.
+class ExtensionListener {
+ public:
+  virtual ~ExtensionListener() = default;
+  // The key has got this value, or the value has got other labels.
+  virtual void OnPlaced(int database, const HashedKey& key, const Entry& entry) = 0;
+  // The key is about to lose this value.
+  virtual void OnLeaving(int database, const HashedKey& key, const Entry& entry) = 0;
+  // A table with keys of any types has left the database, or has joined it.
+  virtual void OnSlotUnlinked(int database, int slot) = 0;
+  virtual void OnSlotLinked(int database, int slot) = 0;
+  // Two databases have traded places.
+  virtual void OnSwapped(int a, int b) = 0;
+};
+
 // Snapshots: what is about to change must be saved first. Attached while a walk runs.
 class ChangeGuard {
  public:

@@ -48,6 +48,7 @@ struct SharedState {
   RemovalListener* removal_listener = nullptr;
   TouchListener* touch_listener = nullptr;
   DepartureListener* departure_listener = nullptr;
+  ExtensionListener* extension_listener = nullptr;
   ChangeGuard* change_guard = nullptr;
   uint16_t walk_epoch = 0;  // Of the last walk that was begun.
   Reclaimer* reclaimer = nullptr;

@@ -98,8 +98,8 @@ std::optional<uint64_t> MemberRole::KeysWithoutOffset() const {
 
 // A member that this process has never heard does not count, or each restart beside a dead member
 // would stop these writes. If it is an older replica, it notes what it skips (skipped_writes.h).
-Verdict MemberRole::AdmitExtensionWrite() const {
-  if (state_.picture().protocol >= kExtensionTypesProtocol) return std::nullopt;
+Verdict MemberRole::AdmitExtensionWrite(uint32_t protocol) const {
+  if (state_.picture().protocol >= protocol) return std::nullopt;
   return Refusal(RefusalCode::kWritesRefused,
                  "ERR a member of the cluster runs an older version of slotmesh that lacks this "
                  "data type. Upgrade or remove that member first");

@@ -64,7 +64,7 @@ class MemberRole final : public ShardRole {
   Verdict Admit(const SlotRequest& request, const Client& client) override {
     return state_.Admit(request, client);
   }
-  Verdict AdmitExtensionWrite() const override;
+  Verdict AdmitExtensionWrite(uint32_t protocol) const override;
   bool MayAcknowledge() override { return state_.MayAcknowledge(); }
   int64_t LeaseEndNanos() const override { return state_.LeaseEndNanos(); }
   bool MayChange(slots::Slot slot) override { return state_.MayChange(slot); }
@@ -78,6 +78,7 @@ class MemberRole final : public ShardRole {
   std::string ProcessName() const override;
   bool MayTakeOver(const ReplicaAddress& replica) const override;
   bool HandOver(const ReplicaAddress& replica, std::function<void(bool)> done) override;
+  bool IsOpen(slots::Slot slot) const override { return state_.open_slots().Find(slot) != nullptr; }
   bool StagesMoves() const override;
   void DropStaged() override { deps_.staged.Clear(); }
   void Audit(Client& client, const Command& command, Args args) override {

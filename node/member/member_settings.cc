@@ -30,6 +30,7 @@ constexpr std::string_view kComparedDirectives[] = {
     "builtin-json",
     "builtin-search",
     "builtin-sketches",
+    "builtin-timeseries",
 };
 
 // Never 0. The same rules may have been given in another order, so the words are sorted.

@@ -104,6 +104,7 @@ bool CommandFileWriter::StringPart(const node::Entry& entry) {
 bool CommandFileWriter::Serialise(const node::Entry& entry, std::string* bytes) {
   const Object& object = *entry.object();
   RdbWriter writer(bytes, /*compress=*/false);
+  writer.set_place({entry.key()});
   return object.type()->SerialisePart(object, &part_->place, part_bytes_, writer);
 }
 

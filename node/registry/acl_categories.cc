@@ -43,6 +43,7 @@ constexpr Category kOwn[] = {
     {Acl::kTopK, "topk"},
     {Acl::kTDigest, "tdigest"},
     {Acl::kSearch, "search"},
+    {Acl::kTimeSeries, "timeseries"},
 };
 constexpr size_t kOwnCount = std::size(kOwn);
 static_assert(kOwn[kOwnCount - 1].bit == BitOf(kOwnCount - 1),

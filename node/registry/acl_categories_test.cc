@@ -45,7 +45,7 @@ TEST(AclCategoriesTest, ThereAreAsManyAsBits) {
   AclCategories categories;
   size_t added = 0;
   while (categories.Add(StrCat("c", added)).ok()) ++added;
-  EXPECT_EQ(added + 29, AclCategories::kMax);
+  EXPECT_EQ(added + 30, AclCategories::kMax);
   EXPECT_TRUE(absl::IsResourceExhausted(categories.Add("one-more")));
   EXPECT_NE(categories.Find(StrCat("c", added - 1)), std::nullopt);
 }

@@ -122,13 +122,15 @@ enum class Acl : uint64_t {
   kTopK = 1u << 26,
   kTDigest = 1u << 27,
   kSearch = 1u << 28,
+  kTimeSeries = 1u << 29,
 };
 std::true_type IsBitmask(Acl);
 constexpr Acl BitOf(size_t category) { return static_cast<Acl>(uint64_t{1} << category); }
 
 // The categories of the commands of extension types (node/types/extension_type.h).
-inline constexpr Acl kExtensionCategories =
-    Acl::kJson | Acl::kBloom | Acl::kCuckoo | Acl::kCms | Acl::kTopK | Acl::kTDigest | Acl::kSearch;
+inline constexpr Acl kExtensionCategories = Acl::kJson | Acl::kBloom | Acl::kCuckoo | Acl::kCms |
+                                            Acl::kTopK | Acl::kTDigest | Acl::kSearch |
+                                            Acl::kTimeSeries;
 
 // A short list inside a row. A module's row borrows a list of any length instead.
 template <typename T, size_t kMax>
@@ -198,6 +200,8 @@ struct CommandSpec {
   slots::GetKeysFunction get_channels = nullptr;
   Acl acl = Acl::kNone;  // Without those that follow from flags (kRead, kWrite, kFast, ...): see
                          // ImpliedAcl.
+  // For a write of an extension type: ExtensionType::protocol(), or 0 for the first types.
+  uint32_t protocol = 0;
   RowList<std::string_view, 6> tips;  // "request_policy:all_shards", ...
   // COMMAND DOCS.
   std::string_view group;

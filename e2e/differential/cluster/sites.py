@@ -46,6 +46,7 @@ VALUES = {
     "CMS": ["CMS.INITBYDIM {} 2 2"],
     "TOPK": ["TOPK.RESERVE {} 1"],
     "TDIGEST": ["TDIGEST.CREATE {}", "TDIGEST.ADD {} 1"],
+    "TS": ["TS.ADD {} 0 1"],
 }
 
 

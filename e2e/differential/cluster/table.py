@@ -95,6 +95,11 @@ _ARGUMENTS = {
     "SUNSUBSCRIBE": f"{KEY}",
     "TDIGEST.TRIMMED_MEAN": f"{KEY} 0 1",
     "TRIMSLOTS": "RANGES 1 9000 9000",
+    "TS.CREATERULE": f"{KEY} {KEY} AGGREGATION sum 10",
+    "TS.MGET": "FILTER a=1",
+    "TS.MRANGE": "- + FILTER a=1",
+    "TS.MREVRANGE": "- + FILTER a=1",
+    "TS.QUERYINDEX": "a=1",
     "VADD": f"{KEY} VALUES 1 1 2",
     "VRANGE": f"{KEY} - +",
     "VSIM": f"{KEY} ELE 1 NOTHREAD",
@@ -156,12 +161,14 @@ _FAILING = frozenset({
     "SERVERBACKUP KEEP", "SERVERBACKUP SELECT", "SERVERLOAD KEYS", "SERVERADMIN NEXT", "SWAPDB",
     *map(str.upper, REFUSED_SEARCH_COMMANDS),
     "BACKUP", "HIMPORT SET",
+    "TS.DELETERULE",  # Fresh series have no rule.
     "BF.LOAD",  # Only valkey-bloom can produce its argument.
 })
 
 # These succeed only if their key is absent.
 CREATING = frozenset({
     "BF.RESERVE", "CF.RESERVE", "CMS.INITBYDIM", "CMS.INITBYPROB", "TDIGEST.CREATE", "TOPK.RESERVE",
+    "TS.CREATE",
 })
 
 _KINDS_BY_COMMAND = {"SORT": "list", "SORT_RO": "list"}

@@ -418,6 +418,12 @@ slots::SlotSet ClusterState::ReadableSlots() const {
   return readable;
 }
 
+bool ClusterState::AreReadable(const slots::SlotSet& slots) const {
+  return self_shard() != nullptr && !picture_->data_missing &&
+         self_shard()->slots.ContainsAll(slots) && !fenced_reads_.Intersects(slots) &&
+         !refused_.Intersects(slots);
+}
+
 bool ClusterState::MayChange(slots::Slot slot) {
   if (self_shard() == nullptr || self_shard()->primary != self_id()) return false;
   if (!IsMine(slot)) return true;

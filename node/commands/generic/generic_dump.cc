@@ -12,6 +12,7 @@
 #include "node/commands/generic/generic_handlers.h"
 #include "node/keyspace/access_clock.h"
 #include "node/keyspace/entry_codec.h"
+#include "node/types/extension_type.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -126,7 +127,8 @@ Entry* LoadPayload(CommandContext& ctx, std::string_view key, std::string_view p
 // False, with the error replied, if another member could not load the value.
 bool AdmitType(CommandContext& ctx, const Entry& entry) {
   if (entry.kind() != ValueKind::kExtension || !RunsClientRequest(ctx.engine())) return true;
-  const Verdict refusal = ctx.engine().role->AdmitExtensionWrite();
+  const Verdict refusal =
+      ctx.engine().role->AdmitExtensionWrite(ExtensionType::Of(*entry.object()).protocol());
   return !refusal.has_value() || Refuse(ctx, refusal->text);
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "node/commands/common/linked_keys.h"
 #include "node/commands/common/lookup.h"
 #include "node/commands/common/other_database.h"
 #include "node/commands/generic/generic_handlers.h"
@@ -27,11 +28,17 @@ void RenameKey(CommandContext& ctx, Args args, bool only_if_new) {
   Database& db = ctx.db();
   const HashedKey from = ctx.Hash(args[1]);
   const HashedKey to = ctx.Hash(args[2]);
-  if (!db.FindWrite(from, ctx.now_ms())) return ctx.reply().Error(errors::kNoSuchKey);
+  const EntryRef found = db.FindWrite(from, ctx.now_ms());
+  if (!found) return ctx.reply().Error(errors::kNoSuchKey);
+  const bool may_have_links = found->kind() == ValueKind::kExtension;
   std::optional<std::string_view> replaced;
   if (const EntryRef there = db.FindWrite(to, ctx.now_ms())) replaced = there->type_name();
   if (only_if_new && replaced) return ctx.reply().Integer(0);
   if (from.bytes != to.bytes) {
+    if (may_have_links) {
+      if (const Verdict refusal = RenameLinks(ctx, from, to))
+        return ctx.reply().Error(refusal->text);
+    }
     // As in Valkey, the old name is invalidated first.
     if (replaced && ctx.engine().messages.tracking.active()) db.SignalModified(from);
     if (replaced) db.Delete(to, ctx.now_ms());

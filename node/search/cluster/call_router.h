@@ -28,6 +28,7 @@ class CallRouter {
   CallRouter(const SearchContext& context, Membership& cluster);
 
   void OnFrame(const slots::NodeId& from, std::string_view bytes);
+  ShardService& service() { return service_; }
   slots::NodeId self() const { return cluster_.self(); }
   uint64_t bad_frames() const { return bad_frames_; }
 

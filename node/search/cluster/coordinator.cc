@@ -39,12 +39,10 @@ absl::Status NoSuchIndex(std::string_view name) {
 
 Coordinator::Coordinator(const SearchContext& context, CallRouter* router, ScheduledTask* task,
                          std::shared_ptr<LiveIndex> index, Args words, const Options& options)
-    : context_(context),
+    // A deletion must not stop with a part of the documents deleted.
+    : ClientQuery(context, task, options.protocol, /*revocable=*/!options.deletes),
       router_(router),
-      task_(task),
       options_(options),
-      // A deletion must not stop with a part of the documents deleted.
-      memory_(context.query_memory, options.deletes ? nullptr : task),
       index_(std::move(index)),
       all_slots_{.slots = SlotsOfDatabase(context.engine.keyspace, index_->updater().database())},
       query_call_{
@@ -54,16 +52,11 @@ Coordinator::Coordinator(const SearchContext& context, CallRouter* router, Sched
           .synced = options.synced,
           .words = {words.begin(), words.end()},
           .user = options.user},
-      client_words_(words.size()),
-      begin_ns_(context.scheduler.now_ns()),
-      reply_(&output_, options.protocol) {
+      client_words_(words.size()) {
   // The shards get the index's own name, because an alias may move to another index meanwhile.
   query_call_.words.front() = index_->updater().definition()->name;
   const bool is_parsed = Parse(words);
-  const int64_t requested_ms = request_.timeout_ms.value_or(context.engine.config.search_timeout);
-  // A timeout of 0 asks for the longest time.
-  const int64_t limit_ms = requested_ms > 0 ? std::min(requested_ms, MillisMax()) : MillisMax();
-  deadline_ns_ = begin_ns_ + limit_ms * kNanosPerMilli;
+  SetDeadline(begin_ns_, request_.timeout_ms.value_or(context.engine.config.search_timeout));
   if (is_parsed) Begin();
 }
 
@@ -85,7 +78,7 @@ bool Coordinator::Parse(Args words) {
 // A deletion gets the longest time once it may delete, because it could otherwise stop with a part
 // of the documents deleted.
 void Coordinator::ExtendDeadlineOfDeletion() {
-  deadline_ns_ = context_.scheduler.now_ns() + MillisMax() * kNanosPerMilli;
+  SetDeadline(context_.scheduler.now_ns(), /*timeout_ms=*/0);
 }
 
 void Coordinator::Begin() {
@@ -94,9 +87,7 @@ void Coordinator::Begin() {
   query_call_.digest = index_->digest();
   query_call_.statistics.clear();
   // A node that has the whole database needs no calls, so it can also answer within a transaction.
-  const bool has_all_slots =
-      router_ == nullptr || context_.servable_slots.For(all_slots_) == all_slots_.slots;
-  if (!has_all_slots) return BeginFirstRound();
+  if (!context_.servable_slots.HasAll(all_slots_)) return BeginFirstRound();
   if (options_.deletes) ExtendDeadlineOfDeletion();
   pass_ = std::make_unique<ShardPass>(ShardPass::Input{.engine = context_.engine,
                                                        .servable_slots = context_.servable_slots,
@@ -105,7 +96,7 @@ void Coordinator::Begin() {
                                                        .request = request_,
                                                        .assignment = all_slots_,
                                                        .task = task_,
-                                                       .deadline_ns = deadline_ns_,
+                                                       .deadline_ns = deadline_ns(),
                                                        .is_only_pass = true});
 }
 
@@ -146,31 +137,17 @@ void Coordinator::BeginResultsRound() {
 
 void Coordinator::BeginRound(Purpose purpose) {
   query_call_.purpose = purpose;
-  if (task_ == nullptr || router_ == nullptr) {
-    return status_.Update(absl::FailedPreconditionError(
-        "This request needs other nodes, so it cannot run in a transaction, a script or a module"));
-  }
+  if (task_ == nullptr || router_ == nullptr) return status_.Update(NeedsOtherNodes());
   round_ = std::make_unique<Round>(*router_, *task_, memory_, query_call_, all_slots_.slots,
                                    options_.prefers_replicas);
 }
 
-bool Coordinator::Run(Budget& budget) {
-  if (memory_.is_revoked()) {
-    status_ = context_.query_memory.Error();
-    return true;
-  }
+bool Coordinator::Advance(Budget& budget) {
   while (Gather(budget)) {
     if (!merger_) return true;  // The request has failed, or was a deletion.
     if (!Merge(budget)) break;
     if (round_ == nullptr) return true;
   }
-  // Without a task there is no next slice.
-  if (task_ == nullptr || task_->now_ns() >= deadline_ns_) {
-    TimeOut();
-    return true;
-  }
-  memory_.Set(MemoryUsage());
-  task_->WakeAt(deadline_ns_);
   return false;
 }
 
@@ -254,7 +231,7 @@ bool Coordinator::Gather(Budget& budget) {
       if (!pass_->Run(budget)) return false;
       EndPass();
     } else {
-      if (!round_->Run(deadline_ns_)) return false;
+      if (!round_->Run(deadline_ns())) return false;
       EndRound();
     }
   }
@@ -316,12 +293,9 @@ void Coordinator::BeginMerge(std::vector<ShardResult> results) {
   if (!options_.deletes) merger_.emplace(request_, std::move(results));
 }
 
-void Coordinator::TimeOut() {
-  std::string wait_reason = "the result takes too long to merge";
-  if (pass_ != nullptr) wait_reason = pass_->DescribeWait();
-  if (round_ != nullptr) wait_reason = round_->DescribeWait();
-  status_ = WireStatus(StrCat("-Timeout limit was reached: ", wait_reason));
-  timed_out_ = true;
+std::string Coordinator::DescribeWait() const {
+  if (round_ != nullptr) return round_->DescribeWait();
+  return std::string(pass_ != nullptr ? pass_->DescribeWait() : kMergesTooLong);
 }
 
 }  // namespace slotmesh::node::search

@@ -22,9 +22,9 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "node/resp/output_buffer.h"
 #include "node/resp/reply.h"
 #include "node/search/cluster/call_router.h"
+#include "node/search/cluster/client_query.h"
 #include "node/search/cluster/shard_pass.h"
 #include "node/search/execution/merger.h"
 
@@ -33,12 +33,8 @@ namespace slotmesh::node::search {
 // The error for a name that is neither an index nor an alias.
 absl::Status NoSuchIndex(std::string_view name);
 
-class Coordinator {
+class Coordinator final : public ClientQuery {
  public:
-  static constexpr int64_t kTimeoutMillisMax = 600'000;
-  // The limit in a transaction or script, where a request stalls all other clients.
-  static constexpr int64_t kUnslicedMillisMax = 2000;
-
   struct Options {
     RequestKind kind = RequestKind::kSearch;
     bool deletes = false;  // Deletes all documents instead, and writes no reply.
@@ -57,24 +53,19 @@ class Coordinator {
     ShardResult rows;
   };
 
-  // `router` is null on a standalone node. `task` is woken when Run() can continue. It is null if
-  // the request cannot wait. The words start with the index's name.
+  // `router` is null on a standalone node. The words start with the index's name.
   Coordinator(const SearchContext& context, CallRouter* router, ScheduledTask* task,
               std::shared_ptr<LiveIndex> index, Args words, const Options& options);
 
-  // Returns true once the request has ended. Without a task, the first call ends the request, so
-  // its budget should last until deadline_ns().
-  bool Run(Budget& budget);
-  int64_t deadline_ns() const { return deadline_ns_; }
-  const absl::Status& status() const { return status_; }
-  bool has_timed_out() const { return timed_out_; }
   const std::shared_ptr<LiveIndex>& index() const { return index_; }
-  // After a success, one of these two has the result. The rows are no longer in this account.
+  // After a success, these rows may replace the output. They are no longer in this account.
   std::optional<CursorRows> TakeCursorRows();
-  OutputBuffer& output() { return output_; }
 
  private:
-  int64_t MillisMax() const { return task_ == nullptr ? kUnslicedMillisMax : kTimeoutMillisMax; }
+  bool Advance(Budget& budget) override;
+  std::string DescribeWait() const override;
+  size_t MemoryUsage() const override;
+
   void ExtendDeadlineOfDeletion();
   // Returns false after an error.
   bool Parse(Args words);
@@ -94,34 +85,23 @@ class Coordinator {
   // Replaces the options that this class has appended to the client's words.
   void SetOwnOptions(Args options);
   void WrapInProfile();
-  void TimeOut();
-  size_t MemoryUsage() const;
 
-  const SearchContext context_;
   CallRouter* const router_;
-  ScheduledTask* const task_;
   const Options options_;
-  QueryMemory::Account memory_;
   std::shared_ptr<LiveIndex> index_;
   std::optional<LiveIndex::Use> use_;
   const Assignment all_slots_;
   QueryCall query_call_;
   const size_t client_words_;
   Request request_;
-  const int64_t begin_ns_;
-  int64_t deadline_ns_ = 0;
   // For FT.PROFILE.
   int64_t parsed_ns_ = 0;
   int64_t gathered_ns_ = 0;
   std::vector<Coverage::ServedCall> served_calls_;  // Of the last round.
-  OutputBuffer output_;
-  Reply reply_;
   // The current stage. At most one of these three exists.
   std::unique_ptr<ShardPass> pass_;
   std::unique_ptr<Round> round_;
   std::optional<Merger> merger_;
-  absl::Status status_;
-  bool timed_out_ = false;
 };
 
 }  // namespace slotmesh::node::search

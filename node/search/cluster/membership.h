@@ -19,6 +19,9 @@ class Membership {
   virtual const ClusterPicture& picture() const = 0;
   // As ClusterState::ReadableSlots().
   virtual slots::SlotSet ReadableSlots() const = 0;
+  virtual bool AreReadable(const slots::SlotSet& slots) const {
+    return ReadableSlots().ContainsAll(slots);
+  }
   // Frames to one node arrive in order, or are lost. Returns false if this one is lost already.
   virtual bool Send(const slots::NodeId& to, std::string frame) = 0;
 };

@@ -64,7 +64,7 @@ void Fields(Archive& a, IndexVersion& version) {
 template <typename Archive>
 void Fields(Archive& a, CallFrame& frame) {
   QueryCall& query_call = frame.query_call;
-  Choice(a, query_call.purpose, Purpose::kDeletion);
+  Choice(a, query_call.purpose, Purpose::kSeries);
   Choice(a, query_call.kind, RequestKind::kInfo);
   a(query_call.database, query_call.default_dialect, query_call.synced, query_call.digest);
   Blobs(a, query_call.words);

@@ -25,7 +25,12 @@ namespace slotmesh::node::search {
 // The numbers of the following three enums are sent between nodes.
 
 // What a round asks of the shards.
-enum class Purpose : uint8_t { kResults = 0, kStatistics = 1, kDeletion = 2 };
+enum class Purpose : uint8_t {
+  kResults = 0,
+  kStatistics = 1,
+  kDeletion = 2,
+  kSeries = 3,  // A query of time series by label, from protocol 9 on.
+};
 
 // The role in which a node is called. The answer to kMoveSource or kReplica counts only together
 // with a second call, which goes to Assignment::peer (SAFETY 58).

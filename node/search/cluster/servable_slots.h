@@ -22,9 +22,14 @@ class ServableSlots {
 
   // Returns those of the assignment's slots that this node may serve.
   slots::SlotSet For(const Assignment& assignment);
+  // True if For() would return all of them. Most queries of a single shard need no more.
+  bool HasAll(const Assignment& assignment);
   IndexVersion CurrentVersion() const;
 
  private:
+  // These two REQUIRE: a cluster.
+  bool MayServe(const Assignment& assignment);
+  void ApplyOpenSlots(const Assignment& assignment, slots::SlotSet* servable) const;
   // True only if the map has not changed since the replication stream was at this offset.
   bool HasNoMoveSince(uint64_t offset);
 

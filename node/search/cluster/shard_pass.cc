@@ -11,9 +11,6 @@
 namespace slotmesh::node::search {
 namespace {
 
-constexpr char kNotServing[] = "it lacks the slot or its lease";
-constexpr char kKeysMoved[] = "its keys were moving";
-
 // The deletions of FT.DROPINDEX DD run outside a command, so the next two functions repeat what the
 // dispatcher does for a write.
 
@@ -88,7 +85,8 @@ bool ShardPass::RunPhase(Budget& budget) {
     case Phase::kDeleting:
       return DeleteKeys(budget);
     case Phase::kAwaitingReplicas:
-      return AwaitReplicas();
+      if (AwaitReplicas(*in_.engine.role, seen_offset_)) phase_ = Phase::kDone;
+      return phase_ == Phase::kDone;
     case Phase::kWaiting:
       return AwaitAdmission(budget);
     case Phase::kDone:
@@ -98,8 +96,8 @@ bool ShardPass::RunPhase(Budget& budget) {
 }
 
 std::string_view ShardPass::DescribeWait() const {
-  if (phase_ == Phase::kAwaitingReplicas) return "the replicas have not acknowledged the data";
-  if (phase_ != Phase::kWaiting) return "the query takes too long";
+  if (phase_ == Phase::kAwaitingReplicas) return kReplicasBehind;
+  if (phase_ != Phase::kWaiting) return kTakesTooLong;
   if (in_.index.updater().LacksMemory()) return "the index does not fit into maxmemory";
   if (in_.index.updater().is_scanning()) return "the index is still being built";
   return fields_read() > in_.index.updater().complete_fields()
@@ -256,20 +254,8 @@ bool ShardPass::DeleteKeys(Budget& budget) {
 bool ShardPass::Finish() {
   Release();
   seen_offset_ = in_.engine.journal.data_offset();
-  // Without a task, the pass runs within a command, whose reply the dispatcher holds. Only a
-  // primary can wait for its in-sync set.
-  const bool awaits_replicas =
-      in_.query_call.synced && in_.task != nullptr && in_.assignment.kind != CallKind::kReplica;
-  phase_ = awaits_replicas ? Phase::kAwaitingReplicas : Phase::kDone;
-  return true;
-}
-
-// A synced client must not see a write that the next failover could lose (SAFETY 11).
-bool ShardPass::AwaitReplicas() {
-  ShardRole& role = *in_.engine.role;
-  if (!role.MayAcknowledge()) return Abort(CallOutcome::kRefused, kNotServing);
-  if (role.HoldsReply(seen_offset_) && !role.IsSafe(seen_offset_)) return RetrySoon();
-  phase_ = Phase::kDone;
+  phase_ =
+      MustAwaitReplicas(in_.query_call, in_.assignment) ? Phase::kAwaitingReplicas : Phase::kDone;
   return true;
 }
 
@@ -321,13 +307,6 @@ void ShardPass::Release() {
   if (!entered_) return;
   entered_ = false;
   in_.index.Leave(*this);
-}
-
-// For waits whose end notifies no task: a pause, MIGRATE, and the replicas' acknowledgements.
-bool ShardPass::RetrySoon() const {
-  constexpr int64_t kPollNanos = 500'000;
-  if (in_.task != nullptr) in_.task->WakeAt(in_.task->now_ns() + kPollNanos);
-  return false;
 }
 
 bool ShardPass::Abort(CallOutcome outcome, std::string reason) {

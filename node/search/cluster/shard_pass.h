@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "node/search/cluster/messages.h"
+#include "node/search/cluster/pass.h"
 #include "node/search/cluster/servable_slots.h"
 #include "node/search/execution/shard_job.h"
 #include "node/search/local/live_index.h"
@@ -28,7 +29,7 @@ namespace slotmesh::node::search {
 // An estimate for the words of a request, their copies, and the Request that they are parsed into.
 size_t MemoryOfRequest(const QueryCall& query_call);
 
-class ShardPass final : private IndexReader {
+class ShardPass final : public Pass, private IndexReader {
  public:
   // FT.INFO waits so long for a build, which suffices for a small index. Then it reports progress.
   static constexpr int64_t kInfoWaitNanosMax = 500'000'000;
@@ -41,25 +42,18 @@ class ShardPass final : private IndexReader {
     const QueryCall& query_call;
     const Request& request;
     const Assignment& assignment;
-    // The task is woken when Run() can continue. Null if the caller runs the pass once, within a
-    // command.
-    ScheduledTask* task = nullptr;
-    int64_t deadline_ns = 0;  // The caller enforces it.
+    ScheduledTask* task = nullptr;  // As in Pass.
+    int64_t deadline_ns = 0;        // The caller enforces it.
     // No other result is merged with this one, so the pass serves all its slots or none.
     bool is_only_pass = false;
   };
 
-  explicit ShardPass(const Input& input) : in_(input) {}
-  ~ShardPass() { Release(); }
-  ShardPass(const ShardPass&) = delete;
-  ShardPass& operator=(const ShardPass&) = delete;
+  explicit ShardPass(const Input& input) : Pass(input.task), in_(input) {}
+  ~ShardPass() override { Release(); }
 
-  // Returns true once answer() is complete.
-  bool Run(Budget& budget);
-  Answer& answer() { return answer_; }
-  // Says why the pass is not done.
-  std::string_view DescribeWait() const;
-  size_t MemoryUsage() const;
+  bool Run(Budget& budget) override;
+  std::string_view DescribeWait() const override;
+  size_t MemoryUsage() const override;
 
  private:
   enum class Phase : uint8_t {
@@ -84,7 +78,6 @@ class ShardPass final : private IndexReader {
   bool ListKeys(Budget& budget);
   bool Read(Budget& budget);
   bool DeleteKeys(Budget& budget);
-  bool AwaitReplicas();
 
   // Returns the entry of a match, or null if it is gone or no longer matches.
   const Entry* Find(const HashedKey& key, const Query& query, Budget& budget);
@@ -94,9 +87,8 @@ class ShardPass final : private IndexReader {
   // Ends the snapshot, and destroys the objects that borrow it.
   void Release();
 
-  // A phase returns the result of one of these. RetrySoon() pauses, and the others continue.
+  // A phase returns the result of one of these, which continue, or of RetrySoon(), which pauses.
   bool Finish();
-  bool RetrySoon() const;
   bool Abort(CallOutcome outcome, std::string reason);
 
   const Input in_;
@@ -106,7 +98,6 @@ class ShardPass final : private IndexReader {
   std::optional<int64_t> wait_end_ns_;
   IndexStatus status_;
   std::optional<Snapshot> snapshot_;
-  Answer answer_;
   size_t listed_bytes_ = 0;  // Of the keys in `answer_`, which are too many to sum in each slice.
   Scope scope_;
   const Query all_documents_ = {};

@@ -80,10 +80,17 @@ class ShardService::Call final : private ScheduledTask {
   std::optional<Answer> Begin() {
     const SearchContext& context = service_.context_;
     const QueryCall& query_call = frame_.query_call;
-    index_ = context.indexes.Find(static_cast<int>(query_call.database), query_call.words.front());
+    const bool reads_series = query_call.purpose == Purpose::kSeries;
+    if (!reads_series)
+      index_ =
+          context.indexes.Find(static_cast<int>(query_call.database), query_call.words.front());
     if (index_ != nullptr && query_call.kind != RequestKind::kInfo) use_.emplace(index_);
     if (frame_.assignment.kind == CallKind::kConfirmReplica) {
       return Answer{.served = context.servable_slots.For(frame_.assignment)};
+    }
+    if (reads_series && service_.make_series_pass_ != nullptr) {
+      pass_ = service_.make_series_pass_(frame_, *this);
+      return std::nullopt;
     }
     // An edit of an index reaches the members at different times, so a retry may succeed.
     if (index_ == nullptr || index_->digest() != query_call.digest) {
@@ -97,14 +104,14 @@ class ShardService::Call final : private ScheduledTask {
                      {.default_dialect = query_call.default_dialect, .is_from_coordinator = true});
     if (!request.ok()) return Answer{CallOutcome::kFailed, WireText(request.status())};
     request_ = *std::move(request);
-    pass_.emplace(ShardPass::Input{.engine = context.engine,
-                                   .servable_slots = context.servable_slots,
-                                   .index = *index_,
-                                   .query_call = query_call,
-                                   .request = request_,
-                                   .assignment = frame_.assignment,
-                                   .task = this,
-                                   .deadline_ns = deadline_ns_});
+    pass_ = std::make_unique<ShardPass>(ShardPass::Input{.engine = context.engine,
+                                                         .servable_slots = context.servable_slots,
+                                                         .index = *index_,
+                                                         .query_call = query_call,
+                                                         .request = request_,
+                                                         .assignment = frame_.assignment,
+                                                         .task = this,
+                                                         .deadline_ns = deadline_ns_});
     return std::nullopt;
   }
 
@@ -140,7 +147,7 @@ class ShardService::Call final : private ScheduledTask {
   std::shared_ptr<LiveIndex> index_;
   std::optional<LiveIndex::Use> use_;
   Request request_;
-  std::optional<ShardPass> pass_;
+  std::unique_ptr<Pass> pass_;
   std::optional<Answer> answer_;
   size_t sent_parts_ = 0;
   size_t window_bytes_ = 0;  // Sent since the last probe.

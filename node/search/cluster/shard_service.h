@@ -1,7 +1,7 @@
 // Serves the calls of coordinators, including this node's own (step 4 of the route in
 // node/search/commands/search.h).
 //
-// Each call is a task that runs a ShardPass, and then sends the result in parts. A call ends by its
+// Each call is a task that runs a Pass, and then sends the result in parts. A call ends by its
 // own time limit, so it needs no cancellation from a coordinator that has died. Engine thread only.
 #ifndef SLOTMESH_NODE_SEARCH_CLUSTER_SHARD_SERVICE_H_
 #define SLOTMESH_NODE_SEARCH_CLUSTER_SHARD_SERVICE_H_
@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "node/search/cluster/messages.h"
+#include "node/search/cluster/pass.h"
 #include "node/search/cluster/servable_slots.h"
 #include "node/search/local/local_indexes.h"
 #include "node/search/local/query_memory.h"
@@ -29,6 +30,9 @@ struct SearchContext {
   QueryMemory& query_memory;
 };
 
+// Makes the pass for a call. It may borrow the frame and the task.
+using MakePass = std::function<std::unique_ptr<Pass>(const CallFrame& frame, ScheduledTask& task)>;
+
 class ShardService {
  public:
   // Further calls are refused, so their coordinators retry.
@@ -40,6 +44,8 @@ class ShardService {
   ShardService(const SearchContext& context, Sender send);
   ~ShardService();
 
+  // For the calls with Purpose::kSeries.
+  void set_series_passes(MakePass make) { make_series_pass_ = std::move(make); }
   void OnCall(const slots::NodeId& from, CallId id, CallFrame frame);
   void OnProbe(const slots::NodeId& from, CallId id);
   void OnCancel(const slots::NodeId& from, CallId id);
@@ -52,6 +58,7 @@ class ShardService {
 
   const SearchContext context_;
   const Sender send_;
+  MakePass make_series_pass_;
   std::map<Key, std::unique_ptr<Call>> calls_;
 };
 

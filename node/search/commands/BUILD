@@ -25,6 +25,7 @@ cc_testing(
         "//node/commands/generic",
         "//node/commands/hashes",
         "//node/commands/testing",
+        "//node/search/labels",
     ],
 )
 

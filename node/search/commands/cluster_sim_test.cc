@@ -34,6 +34,8 @@ slots::Slot SlotOfTag(int tag) { return slots::HashSlot(KeyOf(tag, 0)); }
 
 using Versions = std::map<std::string, int>;
 
+enum class Data : uint8_t { kDocuments, kSeries };
+
 struct SimMember final : Membership, StandaloneRole {
   explicit SimMember(int n) : number(n) {
     node.engine.role = this;
@@ -70,7 +72,8 @@ struct SimMember final : Membership, StandaloneRole {
 
 class SearchWorld {
  public:
-  explicit SearchWorld(uint64_t seed) : random_(seed) {
+  explicit SearchWorld(uint64_t seed, Data data = Data::kDocuments) : random_(seed), data_(data) {
+    latest_.protocol = timeseries::kProtocol;
     for (int n = 0; n < kNodes; ++n) members_.push_back(std::make_unique<SimMember>(n));
     for (int shard = 0; shard < kShards; ++shard) Primary(shard).has_lease = true;
     for (int tag = 0; tag < kTags; ++tag) {
@@ -99,6 +102,10 @@ class SearchWorld {
     if (!member.acknowledged.empty()) return;
     member.acknowledged = versions_;
     member.client->readonly = Below(3) == 0;
+    if (data_ == Data::kSeries) {
+      ASSERT_TRUE(member.node.test.settings().Set({"search-timeout", "0"}).ok());
+      return member.node.Send(*member.client, "TS.MGET FILTER t=word");
+    }
     member.offset = Below(4) == 0 ? kDeepOffset : 0;
     member.node.Send(*member.client,
                      StrCat("FT.SEARCH i ", Below(2) == 0 ? "*" : "word", " RETURN 1 v LIMIT ",
@@ -136,15 +143,17 @@ class SearchWorld {
     const Versions acknowledged = std::exchange(member.acknowledged, {});
     std::istringstream reply(member.node.Await(*member.client));
     std::string count, key, field;
-    reply >> count;
-    ASSERT_EQ(count, StrCat(":", versions_.size())) << reply.str();
+    if (data_ == Data::kDocuments) {
+      reply >> count;
+      ASSERT_EQ(count, StrCat(":", versions_.size())) << reply.str();
+    }
     Versions found;
     for (int version = 0; reply >> key >> field >> version;) {
       ASSERT_TRUE(found.emplace(key, version).second) << key;
       ASSERT_TRUE(member.client->readonly || version >= acknowledged.at(key)) << key;
     }
     // All scores are equal, so the page has the last keys.
-    ASSERT_EQ(found.size(), versions_.size() - member.offset);
+    ASSERT_EQ(found.size(), versions_.size() - member.offset) << reply.str();
     ASSERT_EQ(found.begin()->first, std::next(versions_.begin(), member.offset)->first);
     ++replies_;
   }
@@ -197,9 +206,11 @@ class SearchWorld {
 
   void Store(int shard, const std::string& key) {
     homes_[key] = shard;
-    Write(shard, [line = StrCat("HSET ", key, " t word v ", versions_[key])](SearchNode& node) {
-      node.Call(line);
-    });
+    const std::string line =
+        data_ == Data::kSeries
+            ? StrCat("TS.ADD ", key, " 1 ", versions_[key], " ON_DUPLICATE LAST LABELS t word")
+            : StrCat("HSET ", key, " t word v ", versions_[key]);
+    Write(shard, [line](SearchNode& node) { node.Call(line); });
   }
 
   // The old primary keeps its map and its data for a while.
@@ -268,6 +279,7 @@ class SearchWorld {
   }
 
   std::mt19937 random_;
+  const Data data_;
   std::vector<std::unique_ptr<SimMember>> members_;
   std::array<int, kShards> primaries_ = {0, 2, 4};
   std::array<int, kTags> owners_ = {};
@@ -280,18 +292,26 @@ class SearchWorld {
   int replies_ = 0;
 };
 
-TEST(SearchSimulation, Safety57And58EachDocumentIsFoundOnceAndFresh) {
+void ExpectEachKeyOnceAndFresh(Data data) {
   const sim::Seeds seeds = sim::Seeds::FromEnvironment(6);
-  for (uint64_t seed = seeds.first; seed < seeds.end() && !HasFailure(); ++seed) {
+  for (uint64_t seed = seeds.first; seed < seeds.end() && !testing::Test::HasFailure(); ++seed) {
     SCOPED_TRACE(StrCat("seed ", seed));
-    SearchWorld world(seed);
-    for (int step = 0; step < 10'000 && !HasFailure(); ++step) {
+    SearchWorld world(seed, data);
+    for (int step = 0; step < 10'000 && !testing::Test::HasFailure(); ++step) {
       world.Disturb();
       world.Run();
     }
     EXPECT_GT(world.replies(), 30);
     world.Finish();
   }
+}
+
+TEST(SearchSimulation, Safety57And58EachDocumentIsFoundOnceAndFresh) {
+  ExpectEachKeyOnceAndFresh(Data::kDocuments);
+}
+
+TEST(SearchSimulation, Safety57And58EachSeriesIsFoundOnceAndFresh) {
+  ExpectEachKeyOnceAndFresh(Data::kSeries);
 }
 
 TEST(SearchSimulation, AnErrorNamesTheNodeThatCannotServe) {

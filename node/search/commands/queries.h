@@ -14,12 +14,17 @@
 #include <memory>
 
 #include "absl/container/flat_hash_map.h"
+#include "absl/functional/function_ref.h"
 #include "node/dispatch/command_accounting.h"
 #include "node/engine/command_context.h"
 #include "node/search/cluster/coordinator.h"
 #include "node/search/commands/cursors.h"
 
 namespace slotmesh::node::search {
+
+// READONLY is the client's consent to the older data of replicas. The single port acts as one
+// server, so READONLY has no effect there.
+inline bool PrefersReplicas(const Client& client) { return client.readonly && !client.single_port; }
 
 class Queries {
  public:
@@ -42,6 +47,10 @@ class Queries {
   void Run(CommandContext& ctx, std::shared_ptr<LiveIndex> index, Args words,
            const Coordinator::Options& options, Continuation then = nullptr);
 
+  // The same for a query of another kind, whose output is the reply. `make` gets its task.
+  using MakeQuery = absl::FunctionRef<std::unique_ptr<ClientQuery>(ScheduledTask* task)>;
+  void Run(CommandContext& ctx, MakeQuery make) { Run(ctx, make, &ReplyWithOutput); }
+
   // For the node's shutdown. The blocked clients get no reply.
   void CancelAll();
 
@@ -51,7 +60,11 @@ class Queries {
  private:
   class PendingQuery;
 
-  void Finish(Client& client, Coordinator& coordinator, const Continuation& then);
+  using OnSuccess = std::function<void(Client&, ClientQuery&)>;
+
+  static void ReplyWithOutput(Client& client, ClientQuery& query);
+  void Run(CommandContext& ctx, MakeQuery make, OnSuccess on_success);
+  void Finish(Client& client, ClientQuery& query, const OnSuccess& on_success);
 
   const SearchContext context_;
   CallRouter* const router_;

@@ -47,11 +47,9 @@ void RunRequest(CommandContext& ctx, Args words, RequestKind kind, bool profiles
   if (index == nullptr) return;
   SearchFamily& family = ctx.family<SearchFamily>();
   const Client& client = ctx.client();
-  // READONLY is the client's consent to the older data of replicas. The single port acts as one
-  // server, so READONLY has no effect there.
   Coordinator::Options options = {.kind = kind,
                                   .synced = IsSynced(ctx.engine(), client),
-                                  .prefers_replicas = client.readonly && !client.single_port,
+                                  .prefers_replicas = PrefersReplicas(client),
                                   .protocol = ctx.reply().protocol(),
                                   .profiles = profiles};
   if (client.account != nullptr) options.user = client.account->name();

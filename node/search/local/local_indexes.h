@@ -46,6 +46,7 @@ class LocalIndexes : private TouchListener {
     on_temporary_ = std::move(on_temporary);
   }
   Totals Count() const;
+  IndexMemory& memory() { return memory_; }
   IndexBytes bytes() const { return memory_.total(); }
 
  private:

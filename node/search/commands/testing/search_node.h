@@ -1,5 +1,5 @@
-// An engine with search, whose event loop the test turns. Each look at the clock ends a slice, so
-// that small amounts of data need many.
+// An engine with search and time series, whose event loop the test turns. Each look at the clock
+// ends a slice, so that small amounts of data need many.
 #ifndef SLOTMESH_NODE_SEARCH_COMMANDS_TESTING_SEARCH_NODE_H_
 #define SLOTMESH_NODE_SEARCH_COMMANDS_TESTING_SEARCH_NODE_H_
 
@@ -17,6 +17,8 @@
 #include "node/commands/hashes/hashes.h"
 #include "node/commands/testing/test_engine.h"
 #include "node/search/commands/search.h"
+#include "node/search/labels/label_search.h"
+#include "node/timeseries/series.h"
 #include "slots/base/check.h"
 
 namespace slotmesh::node::search {
@@ -27,10 +29,15 @@ class SearchNode final : private ClientHost, private Log {
       : test({.families = {{HashCommands()},
                            {GenericCommands(),
                             [](TestEngine&) { return std::make_shared<GenericFamily>(); }}},
+              .extension_types = {&timeseries::SeriesType()},
               .cluster = has_slots}),
         family(
             {engine, test.listener(), test.dispatcher().accounting(), *this, MakeLoop(), cluster}) {
     CHECK(engine.registry.AddFamily(SearchCommands(), &family).ok());
+    CHECK(engine.registry
+              .AddFamily(timeseries::TimeSeriesCommands(),
+                         static_cast<timeseries::LabelQueries*>(&labels))
+              .ok());
     family.catalog.SetOffered(true);
     test.clock().nanos_per_look = Scheduler::kSliceNanos;
   }
@@ -98,6 +105,7 @@ class SearchNode final : private ClientHost, private Log {
   TestEngine test;
   Engine& engine = test.engine();
   SearchFamily family;
+  LabelSearch labels{family};
 };
 
 }  // namespace slotmesh::node::search
