@@ -1,6 +1,10 @@
 #include "admin/cli/copy_support.h"
 
+#include <functional>
+#include <memory>
+#include <mutex>
 #include <optional>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "admin/cli/progress.h"
@@ -12,6 +16,25 @@
 #include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
+namespace {
+
+// Prints the first warnings about keys, each once. The writers of a copy run on several threads.
+std::function<void(const std::string&)> KeyWarner(const Invocation& cli) {
+  constexpr size_t kShownMax = 10;
+  struct Shown {
+    std::mutex mutex;
+    std::set<std::string> warnings;
+  };
+  return
+      [err = cli.environment.err, shown = std::make_shared<Shown>()](const std::string& warning) {
+        const std::lock_guard lock(shown->mutex);
+        if (shown->warnings.size() > kShownMax || !shown->warnings.insert(warning).second) return;
+        err(shown->warnings.size() > kShownMax ? "Further warnings about keys are left out.\n"
+                                               : absl::StrCat("Warning: ", warning, "\n"));
+      };
+}
+
+}  // namespace
 
 void CopyLine::Show(const std::string& line) {
   const CliEnvironment& environment = cli_.environment;
@@ -59,8 +82,11 @@ ConnectOptions ForCopy(ConnectOptions options) {
 absl::StatusOr<ClusterWriter::Environment> ClusterToFill(const Invocation& cli) {
   ASSIGN_OR_RETURN(const auto member, ChooseNode(ForCopy(cli.connect), cli.environment));
   ASSIGN_OR_RETURN(const auto open_member, ClientPorts(ForCopy(cli.connect)));
-  return ClusterWriter::Environment{member, open_member, cli.environment.now,
-                                    cli.environment.sleep};
+  return ClusterWriter::Environment{.member = member,
+                                    .open = open_member,
+                                    .now = cli.environment.now,
+                                    .sleep = cli.environment.sleep,
+                                    .warn = KeyWarner(cli)};
 }
 
 }  // namespace slotmesh::admin

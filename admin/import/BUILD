@@ -15,6 +15,7 @@ cc_folder(
         "//node/resp",
         "//node/search/parser",
         "//node/threads",
+        "//node/timeseries",
         "//node/types",
         "//slots",
         "@absl",

@@ -59,7 +59,8 @@ absl::StatusOr<std::unique_ptr<Source>> ShardCopies::OpenSource(const HostPort& 
                                 .now = options_.destination.now,
                                 .keeps_waiting = [this, server] { return IsNeeded(server); },
                                 .tracking = options_.tracking(),
-                                .only = whole_database};
+                                .only = whole_database,
+                                .warn = options_.destination.warn};
   ASSIGN_OR_RETURN(std::unique_ptr<Source> source, Source::Open(server, options));
   if (!source->tracks()) tracks_ = false;
   const auto agrees = [&](std::optional<absl::Duration> clock) {

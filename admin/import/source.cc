@@ -13,7 +13,9 @@
 #include "admin/resp/cause.h"
 #include "admin/view/info_fields.h"
 #include "admin/writer/payload_forms.h"
+#include "admin/writer/series_payload.h"
 #include "node/resp/request_text.h"
+#include "slots/base/status_macros.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -32,6 +34,11 @@ bool IsElsewhere(const node::ReplyValue& reply) { return SaysElsewhere(CauseOf(r
 
 // True if the key was removed or replaced between two commands that read it.
 bool SaysChanged(Cause cause) { return cause == Cause::kWrongType || cause == Cause::kNoSuchKey; }
+
+// The same for TS.INFO, whose errors all have the code ERR. Tracking then reports the key.
+bool SaysSeriesChanged(std::string_view error) {
+  return error.starts_with("ERR TSDB: ") || error.starts_with("ERR WRONGTYPE");
+}
 
 std::vector<int> DatabasesIn(const std::string& keyspace) {
   std::vector<int> databases;
@@ -257,17 +264,16 @@ absl::Status Source::TakeSome(int database, absl::Span<const std::string> keys, 
     }
   }
   if (const absl::Status sent = data_.Send(requests); !sent.ok()) return sent;
+  std::vector<KeyReplies> replies(keys.size());
+  for (KeyReplies& one : replies) {
+    ASSIGN_OR_RETURN(one.ttl, NextReply(asking));
+    ASSIGN_OR_RETURN(one.payload, NextReply(asking));
+  }
+  RETURN_IF_ERROR(ReadSeriesLinks(database, keys, asking, absl::MakeSpan(replies)));
   absl::Status refused;
-  for (const std::string& key : keys) {
-    node::ReplyValue replies[2];
-    for (node::ReplyValue& reply : replies) {
-      for (int i = asking ? 0 : 1; i < 2; ++i) {
-        absl::StatusOr<node::ReplyValue> next = data_.Next();
-        if (!next.ok()) return next.status();
-        reply = *std::move(next);
-      }
-    }
-    auto& [ttl, payload] = replies;
+  for (size_t i = 0; i < keys.size(); ++i) {
+    const std::string& key = keys[i];
+    auto& [ttl, payload] = replies[i];
     if (IsElsewhere(ttl) || IsElsewhere(payload)) {
       const std::string& error = IsElsewhere(payload) ? payload.text : ttl.text;
       taken->redirects.push_back({key, ServerIn(error, address_), error});
@@ -279,6 +285,62 @@ absl::Status Source::TakeSome(int database, absl::Span<const std::string> keys, 
     taken->states.push_back(StateOf(database, key, std::move(payload.text), ttl.integer));
   }
   return refused;
+}
+
+absl::StatusOr<node::ReplyValue> Source::NextReply(bool asking) {
+  if (asking) RETURN_IF_ERROR(data_.Next().status());
+  return data_.Next();
+}
+
+absl::Status Source::ReadSeriesLinks(int database, absl::Span<const std::string> keys, bool asking,
+                                     absl::Span<KeyReplies> replies) {
+  std::vector<size_t> series;
+  for (size_t i = 0; i < keys.size(); ++i)
+    IsSeriesPayload(replies[i].payload.text) ? series.push_back(i)
+                                             : known_links_.Forget(database, keys[i]);
+  if (series.empty()) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const node::ReplyValue stats, data_.Ask({"INFO", "commandstats"}));
+  known_links_.NoteStatistics(stats.text);
+  std::vector<size_t> asked;
+  std::string requests;
+  for (const size_t i : series) {
+    std::string& payload = replies[i].payload.text;
+    if (const SeriesLinks* const links = known_links_.Find(database, keys[i], payload)) {
+      if (!links->empty()) SetSeriesLinks(keys[i], *links, &payload);
+      continue;
+    }
+    asked.push_back(i);
+    if (asking) node::AppendRequest(requests, {"ASKING"});
+    node::AppendRequest(requests, {"TS.INFO", keys[i]});
+  }
+  if (!asked.empty()) RETURN_IF_ERROR(data_.Send(requests));
+  absl::Status refused;
+  for (const size_t i : asked) {
+    ASSIGN_OR_RETURN(node::ReplyValue info, NextReply(asking));
+    if (IsElsewhere(info)) {
+      replies[i].payload = std::move(info);
+    } else if (!info.is_error()) {
+      TakeSeriesInfo(database, keys[i], info, &replies[i].payload.text);
+    } else if (!SaysSeriesChanged(info.text)) {
+      refused = data_.Refusal("TS.INFO", info.text);
+    }
+  }
+  return refused;
+}
+
+void Source::TakeSeriesInfo(int database, const std::string& key, const node::ReplyValue& info,
+                            std::string* payload) {
+  std::optional<SeriesLinks> links = SeriesLinks::FromInfo(info);
+  if (!links) return;
+  const std::string dumped = *payload;
+  const LinkedPayload linked = SetSeriesLinks(key, *links, payload);
+  // Only slotmesh dumps links. It shows one once its other key exists, and TS.INFO has no effect.
+  if (!linked.had_links) known_links_.Remember(database, key, dumped, *std::move(links));
+  if (!linked.incomplete_target || options_.warn == nullptr) return;
+  options_.warn(
+      absl::StrCat("The next sample of \"", absl::CHexEscape(*linked.incomplete_target),
+                   "\" may be wrong, because its rule's bucket is longer than the retention of \"",
+                   absl::CHexEscape(key), "\". Import an RDB file to keep that bucket."));
 }
 
 absl::StatusOr<KeyState> Source::ReadPlainly(int database, const std::string& key, bool asking) {

@@ -19,6 +19,7 @@
 #include "absl/types/span.h"
 #include "admin/import/change_feed.h"
 #include "admin/import/copy_source.h"
+#include "admin/import/known_links.h"
 #include "admin/import/source_connection.h"
 #include "admin/resp/layout.h"
 #include "admin/writer/key_state.h"
@@ -40,6 +41,7 @@ class Source final : public CopySource {
     std::function<bool()> keeps_waiting;  // As for a SourceConnection.
     Tracking tracking = Tracking::kNone;
     std::optional<int> only;  // The source is this one database of a single port.
+    std::function<void(const std::string&)> warn = nullptr;
   };
 
   // FAILED_PRECONDITION with the server's words if it refuses tracking that is required.
@@ -82,6 +84,17 @@ class Source final : public CopySource {
   // `asking`: also for keys of slots that are on their way here.
   absl::Status TakeSome(int database, absl::Span<const std::string> keys, bool asking,
                         DumpResult* taken);
+  struct KeyReplies {
+    node::ReplyValue ttl;
+    node::ReplyValue payload;
+  };
+  // Completes the payloads of time series from TS.INFO. A redirect takes a payload's place.
+  absl::Status ReadSeriesLinks(int database, absl::Span<const std::string> keys, bool asking,
+                               absl::Span<KeyReplies> replies);
+  void TakeSeriesInfo(int database, const std::string& key, const node::ReplyValue& info,
+                      std::string* payload);
+  // The reply to one request. With `asking`, that to ASKING comes before it.
+  absl::StatusOr<node::ReplyValue> NextReply(bool asking);
   // An error reply becomes a RefusalOf() it.
   absl::StatusOr<KeyState> ReadPlainly(int database, const std::string& key, bool asking);
   const char* ttl_command() const { return reads_deadlines_ ? "PEXPIRETIME" : "PTTL"; }
@@ -92,6 +105,7 @@ class Source final : public CopySource {
   const Options options_;
   SourceConnection data_;
   std::optional<ChangeFeed> feed_;
+  KnownLinks known_links_;
   std::string run_id_;
   std::optional<absl::Duration> clock_ahead_;
   bool reads_deadlines_ = false;

@@ -7,6 +7,7 @@ cc_folder(
         "//admin/resp",
         "//node/codec",
         "//node/resp",
+        "//node/timeseries",
         "//node/types",
         "//slots",
         "@absl",
@@ -15,5 +16,8 @@ cc_folder(
 
 cc_tests(
     name = "unit_tests",
-    deps = [":writer"],
+    deps = [
+        ":writer",
+        "//node/timeseries:testing",
+    ],
 )

@@ -6,6 +6,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "admin/resp/cause.h"
+#include "admin/writer/series_payload.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/hash_slot.h"
@@ -110,11 +111,23 @@ absl::Status ClusterWriter::Recover(const absl::Status& why, absl::Time begin) {
   return absl::OkStatus();
 }
 
+void ClusterWriter::WarnIfRuleBreaks(const KeyState& state) const {
+  if (env_.warn == nullptr || !routes_->clustered || state.is_text) return;
+  const std::optional<std::string> other = LinkToOtherSlot(state.key, state.payload);
+  if (!other) return;
+  const auto [first, second] = std::minmax(state.key, *other);
+  env_.warn(absl::StrCat("The compaction rule between \"", absl::CHexEscape(first), "\" and \"",
+                         absl::CHexEscape(second),
+                         "\" will not run, because their slots differ. Give both keys one {hash "
+                         "tag} at the source, or copy to a single port."));
+}
+
 absl::Status ClusterWriter::Start(absl::Span<KeyState> states, const WriteOptions& options) {
   if (absl::Status found = routes_ ? absl::OkStatus() : Find(); !found.ok()) return found;
   batch_ = {.options = options};
   batch_.keys.reserve(states.size());
   for (KeyState& state : states) {
+    WarnIfRuleBreaks(state);
     if (state.payload.size() > RequestLimit::kBytesMin && options.action != WriteAction::kLookUp) {
       const absl::StatusOr<bool> written = WriteIfLarge(state, options);
       if (!written.ok()) return written.status();

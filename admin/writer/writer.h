@@ -38,6 +38,8 @@ class ClusterWriter {
     std::function<void(absl::Duration)> sleep;
     std::string name = "the cluster";  // Of the destination, for errors.
     bool one_server = false;  // `open` finds the server that takes all keys, whatever the address.
+    // Gets a sentence about a key that is written, but will not work as it did. May be null.
+    std::function<void(const std::string&)> warn = nullptr;
   };
   explicit ClusterWriter(Environment environment) : env_(std::move(environment)) {}
 
@@ -97,6 +99,7 @@ class ClusterWriter {
   int ServerOf(const PendingKey& key);
   // Writes the state at once if it is too large for a batch, and then returns true.
   absl::StatusOr<bool> WriteIfLarge(const KeyState& state, const WriteOptions& options);
+  void WarnIfRuleBreaks(const KeyState& state) const;
   // These two make one attempt for each key of the batch.
   void SendBatch();
   void ReceiveBatch();
