@@ -28,7 +28,7 @@ _SIZE_COMMANDS = {
     "MBbloom--": "BF.CARD",
     "bloomfltr": "BF.CARD",
     # No command returns only the size of these.
-    **dict.fromkeys(("MBbloomCF", "CMSk-TYPE", "TopK-TYPE", "TDIS-TYPE"), "EXISTS"),
+    **dict.fromkeys(("MBbloomCF", "CMSk-TYPE", "TopK-TYPE", "TDIS-TYPE", "TSDB-TYPE"), "EXISTS"),
 }
 _MISSES: tuple[object, ...] = (None, [], [None], b"[]")
 

@@ -16,6 +16,7 @@ from benchmark.sweep.tables import (
     sorted_sets,
     streams,
     strings,
+    time_series,
     vector_sets,
 )
 
@@ -33,6 +34,7 @@ WORKLOADS = [
     *vector_sets.WORKLOADS,
     *documents.WORKLOADS,
     *sketches.WORKLOADS,
+    *time_series.WORKLOADS,
     *keys.WORKLOADS,
     *scripts.WORKLOADS,
     *server.WORKLOADS,
