@@ -21,7 +21,7 @@ from differential import (
     strings,
     users,
 )
-from differential.module_types import documents, sketches
+from differential.module_types import documents, sketches, time_series
 
 _DATA = {
     "bitmaps": bitmaps.COMMANDS,
@@ -64,6 +64,7 @@ MODULE_FAMILIES = {
     "count_min": sketches.COUNT_MIN,
     "top_k": sketches.TOP_K,
     "t_digest": sketches.T_DIGEST,
+    "time_series": time_series.COMMANDS,
 }
 # What each family's keys meet besides.
 _COMMON = {name: keys.COMMANDS[name] for name in (
@@ -82,7 +83,7 @@ _AS_MADE = (
     b"SETEX", b"PSETEX",
     # Valkey 9.1 takes any word for FIELDS.
     b"HTTL", b"HPTTL", b"HEXPIRETIME", b"HPEXPIRETIME", b"HPERSIST", b"HGETDEL",
-    *sketches.AS_MADE,
+    *sketches.AS_MADE, *time_series.AS_MADE,
 )
 _ODD_SHARE = 0.08
 

@@ -40,6 +40,7 @@ _LOOKS = {
     "CMSk-TYPE": [[b"CMS.INFO", None], [b"CMS.QUERY", None, *MEMBERS]],
     "TopK-TYPE": [[b"TOPK.LIST", None, b"WITHCOUNT"], [b"TOPK.COUNT", None, *MEMBERS]],
     "TDIS-TYPE": [[b"TDIGEST.INFO", None], [b"TDIGEST.QUANTILE", None, b"0", b"0.3", b"0.8", b"1"]],
+    "TSDB-TYPE": [[b"TS.INFO", None], [b"TS.RANGE", None, b"-", b"+"]],
 }
 # Errors that depend on what a key holds. An expiry cannot cause any other.
 _DATA_ERRORS = (b"-ERR ", b"-WRONGTYPE ", b"-NOGROUP ", b"-BUSYKEY ", b"-BUSYGROUP ")

@@ -73,6 +73,17 @@ def _adjacent(row: Row, call: Call, theirs: bytes, ours: bytes) -> Replies:
     return _times(1, row, dataclasses.replace(call, seconds=1), theirs, ours)
 
 
+def _near(row: Row, _call: Call, theirs: bytes, ours: bytes) -> Replies:
+    matches = row.peer.finditer(theirs)
+
+    def replace(match: re.Match[bytes]) -> bytes:
+        other = next(matches, match)
+        is_near = math.isclose(float(other[0]), float(match[0]), rel_tol=1e-9, abs_tol=1e-9)
+        return other[0] if is_near else match[0]
+
+    return theirs, row.ours.sub(replace, ours)
+
+
 def _digits(_row: Row, _call: Call, theirs: bytes, ours: bytes) -> Replies:
     spellings = {(match[1], float(match[2])): match[0] for match in _DOUBLE.finditer(ours)}
 
@@ -145,6 +156,7 @@ RULES: dict[str, Rule] = {
     "seconds": functools.partial(_times, 1),
     "milliseconds": functools.partial(_times, 1000),
     "adjacent": _adjacent,
+    "near": _near,
     "digits": _digits,
     "sorted": functools.partial(_unordered, elements),
     "pairs": functools.partial(_unordered, pairs),

@@ -47,6 +47,7 @@ class Values:
 
     def __init__(self, random):
         self.random = random
+        self._latest = 0
 
     def odd(self):
         """What hardly any command expects."""
@@ -83,6 +84,11 @@ class Values:
 
     def unix_ms(self):
         return self.random.choice(_UNIX_MS)
+
+    def later(self) -> int:
+        """A timestamp after all that this method has returned."""
+        self._latest += self.random.randint(1, 4)
+        return int(self._latest)
 
     def member(self):
         """Of a set or hash: few, so that they meet."""

@@ -30,6 +30,7 @@ _REFERENCES = "KEEPREF|DELREF|ACKED|"
 _LIST = "RPUSH @ids a b c; MSET @price:a 3 @price:b 1 @price:c 2 @name:a x @name:b y @name:c z"
 _HASHES = "RPUSH @ids a b; HSET @item:a price 2 name x; HSET @item:b price 1 name y"
 _DOCUMENT = 'JSON.SET @j $ {"n":2}'
+_RULE = "TS.CREATE @t; TS.ADD @s 1 1; TS.CREATERULE @s @t AGGREGATION avg 10; TS.ADD @s 12 2"
 _LISTS = "RPUSH @l a b c; EXPIRE @l 1000; RPUSH @old x"
 _ENDS = "LEFT|RIGHT LEFT|RIGHT"
 _BATCH = "COUNT|EXACTLY 1|2|3 OBO|BULK"
@@ -96,6 +97,10 @@ REPEATABLE: Mapping[str, tuple[str, ...]] = {
     "BF.LOAD": ("BF.LOAD @f <valkey-filter>",),
     "BF.LOADCHUNK": ("BF.LOADCHUNK @f 1 <bloom-header>",),
     "CF.LOADCHUNK": ("CF.LOADCHUNK @f 1 <cuckoo-header>",),
+    "TS.ADD": (f"{_RULE} => TS.ADD @s 3|15|25 #",),
+    "TS.DEL": (f"{_RULE}; TS.ADD @s 25 3 => TS.DEL @s 0|20 15|30",),
+    "TS.DELETERULE": (f"{_RULE} => TS.DELETERULE @s @t",),
+    "RENAME": (f"{_RULE} => RENAME @s|@t @new",),
     "EVAL": ("SET @a # => EVAL <append-script> 1 @b @a",),
     "EVALSHA": ("SET @a # => EVALSHA <append-hash> 1 @b @a",),
     "FCALL": ("SET @a # => FCALL append 1 @b @a",),
@@ -121,6 +126,8 @@ UNREPEATABLE: Mapping[str, tuple[str, ...]] = {
     "SPOP": ("SADD @s a b c d => SPOP @s 2|",),
     "SORT": ("SADD @s a b c d => SORT @s BY @absent:*|nosort STORE @out",),
     "XADD": ("XADD ~stream IDMPAUTO,producer| MAXLEN,3| * f #",),
+    "TS.ADD": (f"{_RULE} => TS.ADD @s * #",),
+    "TS.INCRBY": (f"{_RULE} => TS.INCRBY @s|@new #",),
     "APPEND": ("SETRANGE @big 300000 x => APPEND @big y",),
     "ZINCRBY": ("EVAL <big-set-script> 1 @big => ZINCRBY @big 1 #",),
     "ZRANGESTORE": ("EVAL <big-set-script> 1 @big => ZRANGESTORE @out @big # 20",),

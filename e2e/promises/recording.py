@@ -76,6 +76,7 @@ _SMALL: Examples = {
     "count-min sketch": [["CMS.INITBYDIM", "8", "2"], ["CMS.INCRBY", "a", "3"]],
     "top items": [["TOPK.RESERVE", "2"], ["TOPK.ADD", "a", "b", "a"]],
     "t-digest": [["TDIGEST.CREATE"], ["TDIGEST.ADD", "1", "2", "7"]],
+    "time series": [["TS.ADD", "1", "0.5", "LABELS", "room", "hall"], ["TS.ADD", "20", "7"]],
 }
 _NUMBERS = [str(i) for i in range(3 * stored.SMALL_MAX)]
 _LARGE: Examples = {

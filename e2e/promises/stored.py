@@ -46,6 +46,7 @@ _READS = {
     "CMSk-TYPE": ["CMS.INFO *", "CMS.QUERY * a b"],
     "TopK-TYPE": ["TOPK.LIST * WITHCOUNT"],
     "TDIS-TYPE": ["TDIGEST.BYRANK * 0 1 2"],
+    "TSDB-TYPE": ["TS.RANGE * - +"],
 }
 # Times that pass, and how a value lies in memory.
 _PASSING = ("idle", "inactive", "radix-tree-keys", "radix-tree-nodes")

@@ -1,4 +1,4 @@
-"""JSON documents and sketches take part in all that the server does with keys."""
+"""JSON documents, sketches and time series take part in all that the server does with keys."""
 
 import json
 import os
@@ -20,6 +20,7 @@ TYPES = {
     "CMSk-TYPE": ("CMS.INITBYDIM 50 3", "CMS.INCRBY item"),
     "TopK-TYPE": ("TOPK.RESERVE 3 4 2 0.9", "TOPK.ADD"),
     "TDIS-TYPE": ("TDIGEST.CREATE COMPRESSION 10", "TDIGEST.ADD"),
+    "TSDB-TYPE": ("TS.CREATE CHUNK_SIZE 48 DUPLICATE_POLICY sum LABELS a b", "TS.ADD 5"),
 }
 KEYS = [f"{{t}}{name}" for name in TYPES]
 BIG_KEYS = ["{t}big filter", "{t}big document"]
@@ -75,7 +76,7 @@ class ExtensionTypesTest(BackupTest):
             node.start()
             self.assertEqual(digests(node), before)
         report = self.tool("check-rdb", os.path.join(node.folder, "dump.rdb"), node=node)
-        self.assertIn("8 keys read", report)
+        self.assertIn("9 keys read", report)
 
     def test_backups_and_imports_keep_and_compare_the_contents(self):
         node, copy = self.adopt(self.standalone()), self.standalone()

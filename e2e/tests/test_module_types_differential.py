@@ -1,4 +1,4 @@
-"""Random commands of JSON and the sketches, to Redis's modules and to copies of slotmesh."""
+"""Random commands of the extension types, to Redis's modules and to copies of slotmesh."""
 
 import dataclasses
 import os
@@ -9,6 +9,7 @@ from benchmark.contenders import loading
 from differential.commands import MODULE_FAMILIES, Generator
 from differential.compare import Exceptions
 from differential.driver import Player, Tester
+from differential.module_types import time_series
 from differential.pair import Pair
 from differential.values import Values
 from harness.node import Node
@@ -47,7 +48,7 @@ class NodesTest(E2eTest):
 
 @expand_cases
 class RedisModulesTest(NodesTest):
-    """SLOTMESH_REDIS_MODULES has the files of RedisJSON and RedisBloom, with a colon between."""
+    """SLOTMESH_REDIS_MODULES has the files of Redis's three modules, with colons between them."""
 
     def setUp(self):
         redis = dataclasses.replace(
@@ -59,7 +60,8 @@ class RedisModulesTest(NodesTest):
 
     @cases(*COMPARED_FAMILIES)
     def test_random_commands_for(self, family):
-        self.assertLessEqual(set(MODULE_FAMILIES[family]), self.pair.supported)
+        required = MODULE_FAMILIES[family].keys() - time_series.NEWER
+        self.assertLessEqual(required, self.pair.supported)
         tester = Tester(self.pair, self.exceptions, family, SEED)
         tester.run(COMMANDS)
         if tester.reports:
@@ -70,7 +72,9 @@ class RedisModulesTest(NodesTest):
     @cases(*COMPARED_FAMILIES)
     def test_each_server_restores_the_payloads_of_the_other_for(self, family):
         for commands in batches(family):
-            sent = [one for one in commands if not (self.exceptions.skips(one) or b"DB" in one)]
+            # Redis's payloads have no compaction rules.
+            sent = [one for one in commands if not (
+                self.exceptions.skips(one) or b"DB" in one or one[0].upper() == b"TS.CREATERULE")]
             for source, target in (self.pair.nodes, reversed(self.pair.nodes)):
                 self.pair.clean()
                 try:

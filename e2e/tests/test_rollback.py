@@ -153,11 +153,18 @@ PARTIAL_WRITES = """
     XADD stream * f #; XADD stream MAXLEN =|~ 5990|5900 * f #; XADD stream MINID 3|150 * f v
     XTRIM stream MAXLEN 5995|5950; XADD stream 1 f v
     EXPIRE list|hash|set|zset|stream 9000; PERSIST list|hash|stream; PEXPIREAT set 9999999999999
+    TS.ADD series 5990|6001|6020|6050 #; TS.INCRBY series # TIMESTAMP 6050|6060
+    TS.MADD series 5999 # series 6040 #
 """
-FILL = """for i = 1, 6000 do
+FILL = """for _, key in ipairs{'series', 'sums'} do
+  redis.call('TS.CREATE', key, 'ENCODING', 'UNCOMPRESSED', 'CHUNK_SIZE', 128, 'RETENTION', 5900,
+             'DUPLICATE_POLICY', 'sum')
+end
+redis.call('TS.CREATERULE', 'series', 'sums', 'AGGREGATION', 'sum', 3)
+for i = 1, 6000 do
   redis.call('RPUSH', 'list', i) redis.call('RPUSH', 'other', i) redis.call('HSET', 'hash', i, i)
   redis.call('SADD', 'set', i) redis.call('ZADD', 'zset', i, i) redis.call('ZADD', 'names', 0, i)
-  redis.call('XADD', 'stream', i, 'field', i)
+  redis.call('XADD', 'stream', i, 'field', i) redis.call('TS.ADD', 'series', i, i)
 end"""
 
 
@@ -196,7 +203,7 @@ class LargeValuesTest(CopiesTest):
         self.primary.call("CONFIG", "SET", "script-undo-max-bytes", "64mb")
         self.fill()
         before, chance = self.read(self.primary), random.Random(1)
-        keys = ("list", "hash", "set", "zset", "stream")
+        keys = ("list", "hash", "set", "zset", "stream", "series", "sums")
         for _ in range(50):
             key, other = chance.sample(keys, 2)
             whole = chance.choice([("DEL", key), ("RENAME", key, other), ("EXPIRE", key, 0),

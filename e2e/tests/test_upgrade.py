@@ -164,6 +164,24 @@ class UpgradeTest(E2eTest):
         wait_until(lambda: b",fail " in new.call("CLUSTER", "NODES"), SECONDS, "it counts as dead")
         wait_until(lambda: refuses(*write), SECONDS, "the dead member still counts")
 
+    def test_time_series_are_written_and_queried_once_every_member_knows_them(self) -> None:
+        cluster = Cluster(self.settings, self.path("series"), 3, {"appendonly": "yes"})
+        self.start_released(cluster)
+        new, second, last = cluster.nodes
+        if last.call("COMMAND", "INFO", "ts.add") != [None]:
+            self.skipTest("the release has time series")
+        key = tag_of_each_slot()[cluster.slots_of(new)[0]]
+        write = ("TS.ADD", key, 1, 1, "LABELS", "a", "b")
+        query = ("TS.QUERYINDEX", "a=b")
+        for node in (new, second):
+            self.restart(node, self.settings.node_binary)
+        for request in (write, query):
+            self.assertRaisesRegex(RespError, "older version of slotmesh", new.call, *request)
+        self.restart(last, self.settings.node_binary)
+        wait_until(lambda: new.call(*write), SECONDS, "the write is accepted")
+        self.assertEqual(wait_until(lambda: last.call(*query), SECONDS, "the query is accepted"),
+                         [key.encode()])
+
     def test_both_releases_read_each_others_load_reports(self) -> None:
         cluster = Cluster(self.settings, self.path("load"), 3, {"appendonly": "yes"})
         self.start_released(cluster)

@@ -1,1 +1,1 @@
-"""JSON and the sketches, which slotmesh has built in and for which Redis needs modules."""
+"""JSON, sketches and time series, which slotmesh has built in and for which Redis needs modules."""
