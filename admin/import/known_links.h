@@ -35,7 +35,7 @@ class KnownLinks {
 
   absl::flat_hash_map<size_t, Known> known_;  // By the hash of the database and the key.
   uint64_t link_commands_ = 0;
-  const SeriesLinks no_links_;
+  SeriesLinks no_links_;
 };
 
 }  // namespace slotmesh::admin

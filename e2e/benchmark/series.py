@@ -44,8 +44,9 @@ def _long_series(values_of: _Values) -> Callable[[int], Iterator[Command]]:
             yield "TS.CREATE", key
             for first in range(0, count // _LONG_SERIES, _BATCH):
                 times = range(first, min(first + _BATCH, count // _LONG_SERIES))
-                yield "TS.MADD", *(word for time in times
-                                   for word in (key, _START_MS + 1000 * time, next(values)))
+                samples: list[Command] = [(key, _START_MS + 1000 * time, next(values))
+                                          for time in times]
+                yield "TS.MADD", *itertools.chain(*samples)
     return commands
 
 

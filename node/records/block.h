@@ -16,6 +16,10 @@
 
 namespace slotmesh::node {
 
+// The size of an element, which may be a pointer.
+template <typename T>
+inline constexpr size_t kBytesOf = sizeof(T);  // NOLINT(bugprone-sizeof-expression)
+
 class Block {
  public:
   // Returns ResourceExhausted if the allocator fails.
@@ -44,11 +48,11 @@ class Block {
   std::string_view view() const { return {data_, size_}; }
   template <typename T>
   std::span<T> As() {
-    return {reinterpret_cast<T*>(data_), size_ / sizeof(T)};
+    return {reinterpret_cast<T*>(data_), size_ / kBytesOf<T>};
   }
   template <typename T>
   std::span<const T> As() const {
-    return {reinterpret_cast<const T*>(data_), size_ / sizeof(T)};
+    return {reinterpret_cast<const T*>(data_), size_ / kBytesOf<T>};
   }
 
  private:

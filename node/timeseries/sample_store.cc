@@ -1,6 +1,7 @@
 #include "node/timeseries/sample_store.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <iterator>
 #include <utility>
@@ -47,7 +48,7 @@ void SampleStore::ChangeChunk(size_t index, Change change) {
 }
 
 void SampleStore::InsertChunks(size_t index, std::span<std::unique_ptr<Chunk>> added) {
-  pointers_.Resize(pointers_.size() + added.size() * sizeof(Chunk*));
+  pointers_.Resize(pointers_.size() + added.size() * kBytesOf<Chunk*>);
   const std::span<Chunk*> rest = own_chunks().subspan(index);
   std::shift_right(rest.begin(), rest.end(), std::ssize(added));
   for (size_t i = 0; i < added.size(); ++i) {
@@ -70,7 +71,7 @@ void SampleStore::RemoveChunks(size_t begin, size_t end) {
   const auto close_gap = [this](size_t at, size_t length) {
     const std::span<Chunk*> rest = pointers_.As<Chunk*>().subspan(at);
     std::shift_left(rest.begin(), rest.end(), static_cast<ptrdiff_t>(length));
-    pointers_.Resize(pointers_.size() - length * sizeof(Chunk*));
+    pointers_.Resize(pointers_.size() - length * kBytesOf<Chunk*>);
   };
   if (begin > 0) return close_gap(dropped_ + begin, count);
   dropped_ += count;
@@ -122,7 +123,7 @@ bool SampleStore::Put(Sample sample, ChunkOptions options, Resolve resolve) {
   if (exists) {
     const std::optional<double> value = resolve(next.value);
     if (!value) return false;
-    if (std::memcmp(&*value, &next.value, sizeof(double)) == 0) return true;
+    if (std::bit_cast<uint64_t>(*value) == std::bit_cast<uint64_t>(next.value)) return true;
     sample.value = *value;
   }
   ChangeChunk(index, [&](Chunk& changed) {

@@ -40,6 +40,7 @@ absl::Status ReplyRange(CommandContext& ctx, Args args, Order order) {
 // The outer join of the scans by timestamp. A scan without a row for it has NaN.
 absl::Status ReplyJoinedRows(Reply& reply, const RangeQuery& query, std::deque<RangeScan>& scans) {
   std::vector<bool> has_row;
+  has_row.reserve(scans.size());
   for (RangeScan& scan : scans) has_row.push_back(scan.Next());
   const uint64_t begin = reply.buffer().end_position();
   const Reply::Deferred array = reply.DeferArray();

@@ -7,6 +7,7 @@ cc_folder(
     deps = [
         "//node/commands/timeseries",
         "//node/engine",
+        "//node/records",
         "//node/search/cluster",
         "//node/search/commands",
         "//node/search/local",

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/data/size_class.h"
+#include "node/records/block.h"
 
 namespace slotmesh::node::search {
 namespace {
@@ -34,7 +35,7 @@ struct LabelIndex::Member {
   std::span<Term*> terms() { return {reinterpret_cast<Term**>(this + 1), term_count}; }
   char* key() { return reinterpret_cast<char*>(terms().data() + term_count); }
   size_t bytes() const {
-    return RoundToSizeClass(sizeof(*this) + term_count * sizeof(Term*) + key_size) +
+    return RoundToSizeClass(sizeof(*this) + term_count * kBytesOf<Term*> + key_size) +
            (1 + term_count) * kElementBytes;
   }
 
@@ -82,7 +83,7 @@ void LabelIndex::Put(std::string_view key, const timeseries::Labels& labels) {
     terms.push_back(TermFor(label.encoded()));
   std::ranges::sort(terms);
   terms.erase(std::unique(terms.begin(), terms.end()), terms.end());
-  auto* const member = NewWithTail<Member>(terms.size() * sizeof(Term*) + key.size());
+  auto* const member = NewWithTail<Member>(terms.size() * kBytesOf<Term*> + key.size());
   member->term_count = terms.size();
   member->key_size = key.copy(member->key(), key.size());
   std::ranges::copy(terms, member->terms().begin());

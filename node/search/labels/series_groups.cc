@@ -32,7 +32,8 @@ bool SeriesGroups::Add(std::string_view key, std::string_view payload) {
   found->second.keys.emplace_back(key);
   std::vector<Sample>& samples = found->second.series.emplace_back(payload.size() / sizeof(Sample));
   payload.copy(reinterpret_cast<char*>(samples.data()), payload.size());
-  bytes_ += sizeof(std::string) + key.size() + sizeof(samples) + payload.size();
+  bytes_ +=
+      sizeof(std::string) + key.size() + sizeof(std::vector<timeseries::Sample>) + payload.size();
   return true;
 }
 

@@ -17,8 +17,9 @@ def _value(index: int) -> float:
 
 def _fill(_: Data, key: str, numbers: range) -> list[Command]:
     group = sum(key.encode()) % _GROUPS
+    samples: list[Command] = [(key, i * _STEP_MS, _value(i)) for i in numbers]
     return [["TS.CREATE", key, "DUPLICATE_POLICY", "LAST", "LABELS", "id", key, "group", group],
-            ["TS.MADD", *(word for i in numbers for word in (key, i * _STEP_MS, _value(i)))]]
+            ["TS.MADD", *(word for sample in samples for word in sample)]]
 
 
 def _appends(count: int) -> str:
