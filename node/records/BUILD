@@ -1,4 +1,4 @@
-# What sketches and time series share: their allocations, and storing a value as a row of records.
+# The allocations of sketches and time series, and their stored form as a row of records.
 load("//bazel:folder.bzl", "cc_folder")
 
 cc_folder(

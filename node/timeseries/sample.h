@@ -28,7 +28,7 @@ struct TimeRange {
 
 enum class Order : uint8_t { kAscending, kDescending };
 
-// Of one series.
+// The limits of one series.
 inline constexpr size_t kLabelsMax = 1024;
 inline constexpr size_t kLabelBytesMax = size_t{1} << 20;
 inline constexpr size_t kRulesMax = 1024;

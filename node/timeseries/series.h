@@ -29,7 +29,7 @@ inline constexpr uint32_t kProtocol = 9;
 
 const ExtensionType& SeriesType();
 
-// What a second sample for one timestamp does. The numbers are stored.
+// Decides between two samples with the same timestamp. The numbers are stored.
 enum class DuplicatePolicy : uint8_t {
   kUnset = 0,  // Only in loaded series, which take the directive's policy with their next write.
   kBlock = 1,
@@ -68,7 +68,7 @@ class Series : public Object {
   Series() : Object(SeriesType()) {}
   std::unique_ptr<Series> Copy(bool with_links) const;
 
-  // What Put() would do, apart from refusing a duplicate.
+  // Predicts the effect of Put(), which may still refuse a duplicate.
   Admission Admit(Sample sample, DuplicatePolicy policy) const;
   // Returns false if the policy refuses the sample. It leaves the rules to the caller.
   bool Put(Sample sample, DuplicatePolicy policy);

@@ -10,7 +10,7 @@
 namespace slotmesh::node::timeseries {
 namespace {
 
-// What RedisTimeSeries 1.10, Redis 8.4 and Redis 8.8 save after these commands:
+// RedisTimeSeries 1.10, Redis 8.4 and Redis 8.8 save these bodies after the commands:
 //   TS.CREATE src RETENTION 90000 CHUNK_SIZE 48 DUPLICATE_POLICY max LABELS room hall
 //   TS.CREATERULE src a AGGREGATION avg 100
 //   TS.CREATERULE src t AGGREGATION twa 100 10

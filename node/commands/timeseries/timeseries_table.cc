@@ -20,6 +20,24 @@ constexpr auto kUpdatesRuleSource =
     KeySpec::At(1, KeyFlag::kRw | KeyFlag::kAccess | KeyFlag::kUpdate);
 constexpr auto kUpdatesRuleTarget = KeySpec::At(2, KeyFlag::kRw | KeyFlag::kUpdate);
 
+// Each of these serves both orders of a range.
+constexpr std::string_view kLabelRangeArguments =
+    "from to [!LATEST] ['FILTER_BY_TS'=timestamp:integer+] ['FILTER_BY_VALUE'=values(min:double "
+    "max:double)] [COUNT=count:integer] [ALIGN=align] [AGGREGATION=aggregation(aggregators "
+    "bucket-duration:integer)] [BUCKETTIMESTAMP=bucket-timestamp] [!EMPTY] [!WITHLABELS] "
+    "['SELECTED_LABELS'=selected-label+] [!EXCLUDEEMPTY] FILTER=filter+ [GROUPBY=grouping(label "
+    "REDUCE=reducer)]";
+constexpr std::string_view kJoinedRangeArguments =
+    "numkeys:integer key#0+ from to [!LATEST] ['FILTER_BY_TS'=timestamp:integer+] "
+    "['FILTER_BY_VALUE'=values(min:double max:double)] [COUNT=count:integer] [ALIGN=align] "
+    "[AGGREGATION=aggregation(aggregators+ bucket-duration:integer)] "
+    "[BUCKETTIMESTAMP=bucket-timestamp] [!EMPTY]";
+constexpr std::string_view kRangeArguments =
+    "key#0 from to [!LATEST] ['FILTER_BY_TS'=timestamp:integer+] "
+    "['FILTER_BY_VALUE'=values(min:double max:double)] [COUNT=count:integer] [ALIGN=align] "
+    "[AGGREGATION=aggregation(aggregators bucket-duration:integer)] "
+    "[BUCKETTIMESTAMP=bucket-timestamp] [!EMPTY]";
+
 constexpr CommandSpec SeriesRow(CommandSpec row) {
   row.acl = Acl::kTimeSeries;
   row.protocol = kProtocol;
@@ -178,26 +196,14 @@ constexpr CommandSpec kSeriesRows[] = {
               .since = "1.0.0",
               .summary = "A range of each time series with matching labels.",
               .complexity = "As TS.RANGE for each matching series.",
-              .arguments =
-                  "from to [!LATEST] ['FILTER_BY_TS'=timestamp:integer+] "
-                  "['FILTER_BY_VALUE'=values(min:double max:double)] [COUNT=count:integer] "
-                  "[ALIGN=align] [AGGREGATION=aggregation(aggregators "
-                  "bucket-duration:integer)] [BUCKETTIMESTAMP=bucket-timestamp] [!EMPTY] "
-                  "[!WITHLABELS] ['SELECTED_LABELS'=selected-label+] [!EXCLUDEEMPTY] "
-                  "FILTER=filter+ [GROUPBY=grouping(label REDUCE=reducer)]"}),
+              .arguments = kLabelRangeArguments}),
     LabelRow({.name = "ts.mrevrange",
               .handler = &QueryByLabel<LabelCommand::kMRevRange>,
               .arity = Arity::AtLeast(4),
               .since = "1.4.0",
               .summary = "A range of each time series with matching labels, newest first.",
               .complexity = "As TS.RANGE for each matching series.",
-              .arguments =
-                  "from to [!LATEST] ['FILTER_BY_TS'=timestamp:integer+] "
-                  "['FILTER_BY_VALUE'=values(min:double max:double)] [COUNT=count:integer] "
-                  "[ALIGN=align] [AGGREGATION=aggregation(aggregators "
-                  "bucket-duration:integer)] [BUCKETTIMESTAMP=bucket-timestamp] [!EMPTY] "
-                  "[!WITHLABELS] ['SELECTED_LABELS'=selected-label+] [!EXCLUDEEMPTY] "
-                  "FILTER=filter+ [GROUPBY=grouping(label REDUCE=reducer)]"}),
+              .arguments = kLabelRangeArguments}),
     SeriesRow({.name = "ts.nrange",
                .handler = &TsNRange,
                .arity = Arity::AtLeast(5),
@@ -206,11 +212,7 @@ constexpr CommandSpec kSeriesRows[] = {
                .since = "8.10.0",
                .summary = "A range of several time series, joined by timestamp.",
                .complexity = "O(N*K) for N rows and K keys.",
-               .arguments =
-                   "numkeys:integer key#0+ from to [!LATEST] ['FILTER_BY_TS'=timestamp:integer+] "
-                   "['FILTER_BY_VALUE'=values(min:double max:double)] [COUNT=count:integer] "
-                   "[ALIGN=align] [AGGREGATION=aggregation(aggregators+ bucket-duration:integer)] "
-                   "[BUCKETTIMESTAMP=bucket-timestamp] [!EMPTY]"}),
+               .arguments = kJoinedRangeArguments}),
     SeriesRow({.name = "ts.nrevrange",
                .handler = &TsNRevRange,
                .arity = Arity::AtLeast(5),
@@ -219,11 +221,7 @@ constexpr CommandSpec kSeriesRows[] = {
                .since = "8.10.0",
                .summary = "A range of several time series, joined by timestamp, newest first.",
                .complexity = "O(N*K) for N rows and K keys.",
-               .arguments =
-                   "numkeys:integer key#0+ from to [!LATEST] ['FILTER_BY_TS'=timestamp:integer+] "
-                   "['FILTER_BY_VALUE'=values(min:double max:double)] [COUNT=count:integer] "
-                   "[ALIGN=align] [AGGREGATION=aggregation(aggregators+ bucket-duration:integer)] "
-                   "[BUCKETTIMESTAMP=bucket-timestamp] [!EMPTY]"}),
+               .arguments = kJoinedRangeArguments}),
     LabelRow({.name = "ts.queryindex",
               .handler = &QueryByLabel<LabelCommand::kQueryIndex>,
               .arity = Arity::AtLeast(2),
@@ -246,11 +244,7 @@ constexpr CommandSpec kSeriesRows[] = {
                .since = "1.0.0",
                .summary = "The samples of a time range, or aggregates of their buckets.",
                .complexity = "O(N) for the N samples of the chunks in the range.",
-               .arguments =
-                   "key#0 from to [!LATEST] ['FILTER_BY_TS'=timestamp:integer+] "
-                   "['FILTER_BY_VALUE'=values(min:double max:double)] [COUNT=count:integer] "
-                   "[ALIGN=align] [AGGREGATION=aggregation(aggregators "
-                   "bucket-duration:integer)] [BUCKETTIMESTAMP=bucket-timestamp] [!EMPTY]"}),
+               .arguments = kRangeArguments}),
     SeriesRow({.name = "ts.read",
                .handler = &TsRead,
                .arity = Arity::AtLeast(3),
@@ -270,10 +264,7 @@ constexpr CommandSpec kSeriesRows[] = {
          .since = "1.4.0",
          .summary = "The samples of a time range, or aggregates of their buckets, newest first.",
          .complexity = "O(N) for the N samples of the chunks in the range.",
-         .arguments = "key#0 from to [!LATEST] ['FILTER_BY_TS'=timestamp:integer+] "
-                      "['FILTER_BY_VALUE'=values(min:double max:double)] [COUNT=count:integer] "
-                      "[ALIGN=align] [AGGREGATION=aggregation(aggregators "
-                      "bucket-duration:integer)] [BUCKETTIMESTAMP=bucket-timestamp] [!EMPTY]"}),
+         .arguments = kRangeArguments}),
 };
 static_assert(AllValid(kSeriesRows));
 
