@@ -1,13 +1,10 @@
 #include "admin/import/known_links.h"
 
-#include <cstdlib>
-#include <string>
 #include <tuple>
 #include <utility>
 
 #include "absl/hash/hash.h"
-#include "absl/strings/ascii.h"
-#include "slots/base/strings.h"
+#include "admin/import/command_calls.h"
 
 namespace slotmesh::admin {
 namespace {
@@ -21,13 +18,8 @@ size_t HashOfPayload(std::string_view payload) { return absl::Hash<std::string_v
 }  // namespace
 
 void KnownLinks::NoteStatistics(std::string_view command_stats) {
-  const std::string text = absl::AsciiStrToLower(ToAbsl(command_stats));
-  uint64_t calls = 0;
-  for (const char* command : {"ts.createrule", "ts.deleterule", "rename", "renamenx", "restore"}) {
-    const std::string field = StrCat("cmdstat_", command, ":calls=");
-    const size_t at = text.find(field);
-    if (at != std::string::npos) calls += std::strtoull(&text[at + field.size()], nullptr, 10);
-  }
+  const uint64_t calls = CountCalls(
+      command_stats, {"ts.createrule", "ts.deleterule", "rename", "renamenx", "restore"});
   if (std::exchange(link_commands_, calls) != calls) known_.clear();
 }
 

@@ -1,7 +1,6 @@
 #include "admin/import/source.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -9,6 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "admin/import/command_calls.h"
 #include "admin/import/payload_from_commands.h"
 #include "admin/resp/cause.h"
 #include "admin/view/info_fields.h"
@@ -129,11 +129,7 @@ absl::StatusOr<bool> Source::HasSwapped() {
   const absl::StatusOr<node::ReplyValue> stats = data_.Ask({"INFO", "commandstats"});
   if (!stats.ok()) return stats.status();
   if (stats->is_error()) return false;
-  constexpr std::string_view kField = "cmdstat_swapdb:calls=";
-  const size_t at = stats->text.find(kField);
-  const uint64_t swaps = at == std::string::npos
-                             ? 0
-                             : std::strtoull(stats->text.c_str() + at + kField.size(), nullptr, 10);
+  const uint64_t swaps = CountCalls(stats->text, {"swapdb"});
   return std::exchange(swaps_, swaps) < swaps;
 }
 
@@ -295,9 +291,13 @@ absl::StatusOr<node::ReplyValue> Source::NextReply(bool asking) {
 absl::Status Source::ReadSeriesLinks(int database, absl::Span<const std::string> keys, bool asking,
                                      absl::Span<KeyReplies> replies) {
   std::vector<size_t> series;
-  for (size_t i = 0; i < keys.size(); ++i)
-    IsSeriesPayload(replies[i].payload.text) ? series.push_back(i)
-                                             : known_links_.Forget(database, keys[i]);
+  for (size_t i = 0; i < keys.size(); ++i) {
+    if (IsSeriesPayload(replies[i].payload.text)) {
+      series.push_back(i);
+    } else {
+      known_links_.Forget(database, keys[i]);
+    }
+  }
   if (series.empty()) return absl::OkStatus();
   ASSIGN_OR_RETURN(const node::ReplyValue stats, data_.Ask({"INFO", "commandstats"}));
   known_links_.NoteStatistics(stats.text);

@@ -202,7 +202,7 @@ std::optional<SampleStore::Ends> SampleStore::SaveEnds(Timestamp dropped_before,
 }
 
 void SampleStore::RestoreEnds(Ends ends) {
-  // Of the saved front, the chunks that were not dropped are still unchanged.
+  // Writes only drop chunks at the front, so the saved ones that remain need no restoring.
   size_t dropped = ends.front.size();
   if (ends.between > 0) {
     const Timestamp first = chunks().front()->first().time;
