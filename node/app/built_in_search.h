@@ -30,6 +30,7 @@ class BuiltInSearch final : private search::Membership {
 
   ExtensionFamily AsExtension();
   timeseries::LabelQueries& label_queries() { return labels_; }
+  VectorGraphs& graphs() { return family_.graphs; }
   // The bytes that do not count against maxmemory.
   uint64_t uncounted_bytes() const {
     return family_.indexes.bytes().uncounted + family_.query_memory.bytes();

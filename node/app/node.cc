@@ -63,6 +63,7 @@ absl::Status Node::Parts::AddBuiltInFamilies() {
   search = std::make_unique<BuiltInSearch>(engine, listener, dispatcher.accounting(), log,
                                            search::Scheduler::Host{engine.clock, post, Delayer()},
                                            cluster.get());
+  data_files.KeepGraphs(search->graphs(), {engine, snapshots, executor.poster(), Delayer()});
   server_family.write_search_info = [this](InfoText& text) { search->WriteInfo(text); };
   memory_limit.AddUncounted([this] { return search->uncounted_bytes(); });
   auto& built_in = modules.part<modules::BuiltInFamilies>();

@@ -118,7 +118,12 @@ Node::Parts::Parts(const Environment& environment)
                        },
                    .slot_commands = &slot_commands}),
       backups({.snapshots = {.save = {engine, snapshots, executor.poster(), Delayer()},
-                             .notes = [this] { return data_files.NotesOfNow(); }},
+                             .notes =
+                                 [this] {
+                                   RdbNotes notes = data_files.NotesOfNow();
+                                   notes.graphs = nullptr;  // A restore writes key by key.
+                                   return notes;
+                                 }},
                .replication = replication,
                .clients = clients,
                .log = log,

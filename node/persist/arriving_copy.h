@@ -37,7 +37,7 @@ class ArrivingCopy {
   void PutInPlace();
   // What has come goes: the old data is there again, or none if that has gone.
   void Discard();
-  const RdbLoaded& loaded() { return loader_.loaded(); }
+  RdbLoaded& loaded() { return loader_.loaded(); }
 
  private:
   Engine& engine_;

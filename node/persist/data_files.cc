@@ -23,6 +23,11 @@ constexpr uint64_t kBytesPerClockCheck = 64 << 10;
 
 }  // namespace
 
+void DataFiles::KeepGraphs(VectorGraphs& graphs, const BackgroundSave::Environment& saves) {
+  rdb_.set_graphs(graphs);
+  graph_file_.emplace(saves, graphs, aof_.remover(), log_);
+}
+
 absl::StatusOr<bool> DataFiles::BeginLoading(bool synced) {
   rdb_.NoteStart();
   aof_wanted_ = engine_.config.appendonly;
@@ -34,6 +39,7 @@ absl::StatusOr<bool> DataFiles::BeginLoading(bool synced) {
     if (!*passes_over) found = aof_.BeginLoading();
   }
   from_aof_ = found.ok();
+  if (from_aof_ && graph_file_) graph_file_->BeginLoading();
   // Whoever turns the append-only file on in the configuration keeps the data of the RDB file.
   if (absl::IsNotFound(found) && !PassesOverRdb(synced)) found = rdb_.BeginLoading();
   if (!found.ok() && !absl::IsNotFound(found)) return found;
@@ -134,11 +140,18 @@ absl::StatusOr<bool> DataFiles::StepLoading() {
   uint64_t left = slice;
   while (true) {
     const uint64_t bytes = std::min(left, kBytesPerClockCheck);
-    const absl::StatusOr<bool> done = from_aof_ ? aof_.StepLoading(bytes) : rdb_.StepLoading(bytes);
+    const absl::StatusOr<bool> done = from_aof_ ? StepAof(bytes) : rdb_.StepLoading(bytes);
     if (!done.ok() || *done) return done;
     left -= bytes;
     if (left == 0 || engine_.clock.MonotonicNanos() - begin >= kLoadSliceNanos) return false;
   }
+}
+
+absl::StatusOr<bool> DataFiles::StepAof(size_t bytes) {
+  if (graph_file_ && !graph_file_->StepLoading(bytes)) return false;
+  absl::StatusOr<bool> done = aof_.StepLoading(bytes);
+  if (graph_file_ && done.value_or(false)) graph_file_->EndLoading();
+  return done;
 }
 
 absl::Status DataFiles::Begin() {
@@ -242,6 +255,12 @@ void DataFiles::Tick() {
   BeginAof();
   rdb_.Tick();
   aof_.Tick();
+  if (graph_file_) graph_file_->Tick();
+}
+
+void DataFiles::Close() {
+  aof_.Close();
+  if (graph_file_) graph_file_->Close();
 }
 
 }  // namespace slotmesh::node

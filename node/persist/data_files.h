@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -20,6 +21,7 @@
 #include "node/commands/server/persistence.h"
 #include "node/persist/aof_files.h"
 #include "node/persist/copied_data.h"
+#include "node/persist/graph_file.h"
 #include "node/persist/outdated_mark.h"
 #include "node/persist/rdb_files.h"
 #include "node/threads/paced_writer.h"
@@ -33,6 +35,9 @@ class DataFiles : public Persistence, public CopiedData {
       : rdb_(rdb), aof_(aof), engine_(engine), log_(log) {
     aof_.set_rdb_busy([this] { return rdb_.Status().saving; });
   }
+
+  // Lets the files keep these graphs, which they borrow. Call before BeginLoading().
+  void KeepGraphs(VectorGraphs& graphs, const BackgroundSave::Environment& saves);
 
   // At the start: finds what is there (with appendonly the append-only file before the RDB file).
   // True if there is something; Engine::loading is active then. `synced`: this node's shard
@@ -50,7 +55,7 @@ class DataFiles : public Persistence, public CopiedData {
     if (has_changed()) NoteChanges();
     return aof_.Flush();
   }
-  void Close() { aof_.Close(); }
+  void Close();
   const AofLoaded& loaded_aof() const { return aof_.loaded(); }
   void Tick();
 
@@ -85,6 +90,7 @@ class DataFiles : public Persistence, public CopiedData {
   const FileNotes& loaded_notes() const { return rdb_.loaded_notes(); }
 
  private:
+  absl::StatusOr<bool> StepAof(size_t bytes);
   // A copy that was loaded is of no use to a node that keeps no files (rdb-del-sync-files).
   void RemoveCopy();
   void BeginAofAnew();
@@ -105,6 +111,7 @@ class DataFiles : public Persistence, public CopiedData {
   AofFiles& aof_;
   Engine& engine_;
   Log& log_;
+  std::optional<GraphFile> graph_file_;
   bool from_aof_ = false;
   bool old_data_kept_ = false;     // While a copy arrives.
   bool copy_is_own_file_ = false;  // That is being loaded.

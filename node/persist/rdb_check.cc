@@ -5,6 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "node/codec/rdb_format.h"
 #include "node/persist/rdb_file_reader.h"
+#include "node/persist/vector_graphs.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -45,7 +46,11 @@ class RdbChecker : private RdbFileReader::Handler {
     return absl::OkStatus();
   }
   void OnAux(std::string_view name, std::string_view value) override {
-    Say(StrCat("AUX FIELD ", name, " = '", value, "'"));
+    if (name == kGraphNote) {
+      graph_bytes_ += value.size();
+    } else {
+      Say(StrCat("AUX FIELD ", name, " = '", value, "'"));
+    }
   }
   void OnFunction(std::string_view) override { ++functions_; }
   absl::Status OnEntry(const RdbEntryNotes& notes, Entry* entry) override {
@@ -74,6 +79,7 @@ class RdbChecker : private RdbFileReader::Handler {
   uint64_t expired_ = 0;
   uint64_t empty_ = 0;
   uint64_t functions_ = 0;
+  uint64_t graph_bytes_ = 0;
 };
 
 void RdbChecker::SayCounts() {
@@ -81,6 +87,7 @@ void RdbChecker::SayCounts() {
                 " already expired\n"));
   if (empty_ > 0) print_(StrCat("[info] ", empty_, " empty keys, which loading leaves out\n"));
   if (functions_ > 0) print_(StrCat("[info] ", functions_, " function libraries\n"));
+  if (graph_bytes_ > 0) print_(StrCat("[info] ", graph_bytes_, " bytes of HNSW graphs\n"));
 }
 
 void RdbChecker::SayError(std::string_view what) {

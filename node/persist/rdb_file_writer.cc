@@ -7,6 +7,12 @@
 
 namespace slotmesh::node {
 
+void RdbFileWriter::Aux(std::string_view name, std::string_view value) {
+  writer_.Opcode(RdbOpcode::kAux);
+  writer_.String(name);
+  writer_.String(value);
+}
+
 void RdbFileWriter::ModuleAux(ModuleValues& modules, ModuleValues::Part part) {
   if (!only_.empty()) return;
   writer_.set_place({});
@@ -16,11 +22,7 @@ void RdbFileWriter::ModuleAux(ModuleValues& modules, ModuleValues::Part part) {
 void RdbFileWriter::Begin(const RdbNotes& notes) {
   writer_.Raw(reader_ == RdbFileFor::kValkey9 ? "VALKEY080"
                                               : absl::StrFormat("REDIS%04d", kRdbVersionWritten));
-  for (const auto& [name, value] : notes.aux) {
-    writer_.Opcode(RdbOpcode::kAux);
-    writer_.String(name);
-    writer_.String(value);
-  }
+  for (const auto& [name, value] : notes.aux) Aux(name, value);
   for (const std::string& code : notes.functions) {
     writer_.Opcode(RdbOpcode::kFunction2);
     writer_.String(code);

@@ -51,6 +51,7 @@ class RdbFileWriter : public SnapshotWriter {
   void Begin(const RdbNotes& notes) override;
   void Entry(int database, const node::Entry& entry) override;
   void End() override;
+  void Aux(std::string_view name, std::string_view value) override;
   void ModuleAux(ModuleValues& modules, ModuleValues::Part part) override;
   void set_drain(std::function<void()> drain) override { writer_.set_drain(std::move(drain)); }
   bool Part(int database, const node::Entry& entry) override;

@@ -41,6 +41,7 @@ RdbNotes RdbFiles::Notes() const {
   AppendRecordNotes(env_.engine.keyspace, &notes.aux);
   AppendIndexNotes(env_.engine.keyspace, &notes.aux);
   notes.functions = env_.functions.Texts();
+  notes.graphs = graphs_;
   return notes;
 }
 
@@ -167,7 +168,7 @@ absl::Status RdbFiles::InFile(const absl::Status& status) const {
 }
 
 absl::Status RdbFiles::EndLoading() {
-  const RdbLoaded& loaded = loading_->loader.loaded();
+  RdbLoaded& loaded = loading_->loader.loaded();
   const absl::Status whole = CheckWhole(loaded, loading_->file.bytes().size());
   if (!whole.ok()) return InFile(whole);
   const absl::Status functions = env_.functions.Load(loaded.functions, loading_->replace_libraries);
@@ -175,10 +176,11 @@ absl::Status RdbFiles::EndLoading() {
   return functions;
 }
 
-void RdbFiles::NoteLoaded(const RdbLoaded& loaded, int64_t begin_ns) {
+void RdbFiles::NoteLoaded(RdbLoaded& loaded, int64_t begin_ns) {
   loaded_notes_ = loaded.aux;
   RestoreIndexNotes(loaded.aux, env_.engine.keyspace,
                     [this](const std::string& line) { env_.log.Warning(line); });
+  if (graphs_ != nullptr) graphs_->Restore(std::move(loaded.graph_pieces));
   for (const auto& [name, slots] : loaded.imports) {
     if (env_.slot_commands != nullptr) env_.slot_commands->NoteImport(name, slots);
   }

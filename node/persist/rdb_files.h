@@ -51,6 +51,9 @@ class RdbFiles {
   };
   explicit RdbFiles(Environment environment);
 
+  // From now on, saves store the graphs and loads restore them. Borrows them.
+  void set_graphs(VectorGraphs& graphs) { graphs_ = &graphs; }
+
   // First of all.
   void NoteStart() { last_save_ms_ = env_.engine.now_ms; }
   // At the start: NOT_FOUND if there is no file. What it holds comes with StepLoading.
@@ -108,7 +111,7 @@ class RdbFiles {
   RdbLoadOptions Options(bool live, bool replace, bool keep_expired) const;
   absl::Status Open(const std::string& path, bool replace, bool keep_expired);
   absl::Status EndLoading();
-  void NoteLoaded(const RdbLoaded& loaded, int64_t begin_ns);
+  void NoteLoaded(RdbLoaded& loaded, int64_t begin_ns);
   absl::Status InFile(const absl::Status& status) const;
   bool SavePointReached() const;
   void EndBackground(const absl::Status& status);
@@ -116,6 +119,7 @@ class RdbFiles {
   void Judge();
 
   const Environment env_;
+  VectorGraphs* graphs_ = nullptr;
   int64_t last_save_ms_ = 0;  // Or when the process started.
   int64_t last_try_ms_ = 0;
   bool last_background_ok_ = true;

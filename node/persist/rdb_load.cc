@@ -7,6 +7,7 @@
 #include "node/data/prefetch.h"
 #include "node/keyspace/access_clock.h"
 #include "node/persist/index_notes.h"
+#include "node/persist/vector_graphs.h"
 #include "node/persist/whole_databases.h"
 #include "node/resp/numbers.h"
 #include "slots/base/strings.h"
@@ -17,6 +18,7 @@ namespace slotmesh::node {
 absl::Status RdbLoader::OnDatabase(uint64_t index) { return CheckDatabase(keyspace_, index); }
 
 void RdbLoader::OnAux(std::string_view name, std::string_view value) {
+  if (name == kGraphNote) return loaded_.graph_pieces.push_back(std::string(value));
   loaded_.aux.emplace_back(name, value);
   if (name == kDatabaseRecordNote) RestoreRecord(value, keyspace_);
   keep_expired_ = keep_expired_ || (!name.empty() && name == options_.keep_expired_with);

@@ -51,7 +51,8 @@ struct RdbLoaded {
   uint64_t expired = 0;
   uint64_t empty = 0;  // Left out.
   std::vector<std::pair<std::string, std::string>> aux;
-  std::vector<std::string> functions;  // Code of each library.
+  std::vector<std::string> functions;     // Code of each library.
+  std::vector<std::string> graph_pieces;  // These are not in `aux`.
   // Slots whose keys were on their way to the writer, by the name of the move (Valkey 9).
   std::vector<std::pair<std::string, slots::SlotSet>> imports;
   size_t size = 0;  // Of the part of the bytes that is RDB.

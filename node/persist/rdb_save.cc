@@ -128,6 +128,7 @@ absl::StatusOr<std::unique_ptr<RdbSave>> RdbSave::Start(Snapshots& snapshots,
   save->output_ = std::make_unique<RdbOutputThread>(std::move(file), OutputOf(options),
                                                     std::move(on_idle), snapshots.buffers());
   save->writer_->Begin(notes);
+  save->graphs_ = notes.graphs;
   if (!options.keys || options.modules == nullptr) return save;
   if (absl::Status begun = save->BeginModules(*options.modules); !begun.ok()) return begun;
   return save;
@@ -228,25 +229,42 @@ void RdbSave::OnEntry(const SnapshotItem& item) {
   if (writer.size() >= kChunkBytes) flush();
 }
 
+bool RdbSave::StepGraphs(absl::FunctionRef<bool()> out_of_time) {
+  if (graphs_ == nullptr) return true;
+  if (graph_encoder_ == nullptr) graph_encoder_ = graphs_->Encode();
+  bool has_room = WantsMore();
+  const auto append = [&](std::string_view piece) {
+    writer_->Aux(kGraphNote, piece);
+    output_->Append(writer_->Take());
+    has_room = WantsMore();
+  };
+  do {
+    if (graph_encoder_->Step(append)) return true;
+  } while (has_room && !out_of_time());
+  return false;
+}
+
 bool RdbSave::Step(absl::FunctionRef<bool()> out_of_time) {
   if (output_->ended()) {
-    walk_.reset();  // If the disk has failed on the way.
+    // The disk may have failed on the way.
+    walk_.reset();
+    graph_encoder_.reset();
     return true;
   }
-  if (!finished_ && (walk_ == nullptr || walk_->Step(out_of_time))) {
-    if (walk_ != nullptr) {
-      failure_ = walk_->status();
-      cow_bytes_ = walk_->cow_bytes();
-    }
+  if (walk_ != nullptr) {
+    if (!walk_->Step(out_of_time)) return false;
+    failure_ = walk_->status();
+    cow_bytes_ = walk_->cow_bytes();
     walk_.reset();
-    if (!failure_.ok()) return true;
-    output_->Append(writer_->Take());
-    for (RdbChunk& chunk : trailer_) output_->Append(std::move(chunk));
-    writer_->End();
-    output_->Append(writer_->Take());
-    output_->Finish();
-    finished_ = true;
   }
+  if (!failure_.ok()) return true;
+  if (finished_ || !StepGraphs(out_of_time)) return false;
+  output_->Append(writer_->Take());
+  for (RdbChunk& chunk : trailer_) output_->Append(std::move(chunk));
+  writer_->End();
+  output_->Append(writer_->Take());
+  output_->Finish();
+  finished_ = true;
   return false;
 }
 
@@ -267,10 +285,19 @@ absl::Status SaveRdb(const Keyspace& keyspace, std::unique_ptr<OutputFile> file,
   writer->Begin(notes);
   module_aux(ModuleValues::Part::kBeforeKeys);
   for (const int i : keyspace.indexes()) {
+    if (!options.keys) break;
     keyspace.database(i).ForEach([&](int, const Entry& entry) {
       writer->Entry(i, entry);
       if (writer->size() >= kChunkBytes) drain();
     });
+  }
+  if (notes.graphs != nullptr) {
+    const auto append = [&](std::string_view piece) {
+      writer->Aux(kGraphNote, piece);
+      drain();
+    };
+    const std::unique_ptr<GraphEncoder> encoder = notes.graphs->Encode();
+    while (!encoder->Step(append)) continue;
   }
   module_aux(ModuleValues::Part::kAfterKeys);
   writer->End();

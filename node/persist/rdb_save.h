@@ -79,7 +79,9 @@ class RdbSave : private SnapshotConsumer {
   bool WantsMore() const override { return output_->WantsMore(); }
   void set_key_delay(int64_t micros) { output_->set_key_delay(micros); }
   // True if the next Step would make progress without waiting for the thread or the child.
-  bool has_work() const { return walk_ != nullptr && WantsMore() && !walk_->awaits_child(); }
+  bool has_work() const {
+    return !finished_ && WantsMore() && (walk_ == nullptr || !walk_->awaits_child());
+  }
   // REQUIRES: Step said true.
   const absl::Status& status() const { return failure_.ok() ? output_->status() : failure_; }
   uint64_t keys() const { return keys_; }
@@ -102,6 +104,8 @@ class RdbSave : private SnapshotConsumer {
   void EncodeInChild(ModuleValues& modules, ChildEncoder::Send send) const;
   // Appends the entries that came while a value was open.
   void AppendAside();
+  // Returns true once all graphs are encoded.
+  bool StepGraphs(absl::FunctionRef<bool()> out_of_time);
 
   const SnapshotHost& host_;
   const BufferCharge fixed_memory_;
@@ -115,7 +119,9 @@ class RdbSave : private SnapshotConsumer {
   bool in_parts_ = false;          // The output ends within a value, which may be a child's.
   bool writer_in_parts_ = false;   // `writer_` has begun that value.
   std::vector<RdbChunk> trailer_;  // What modules store behind all keys.
-  absl::Status failure_;           // Of the walk.
+  const VectorGraphs* graphs_ = nullptr;
+  std::unique_ptr<GraphEncoder> graph_encoder_;  // Null during the walk.
+  absl::Status failure_;                         // Of the walk.
   std::function<void()> on_idle_;
   uint64_t keys_ = 0;
   bool finished_ = false;  // All is with the thread.

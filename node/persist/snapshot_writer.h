@@ -12,12 +12,14 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "node/codec/rdb_writer.h"
 #include "node/data/size_class.h"
 #include "node/keyspace/entry.h"
+#include "node/persist/vector_graphs.h"
 #include "node/snapshot/buffer_account.h"
 #include "node/types/module_values.h"
 
@@ -31,6 +33,7 @@ struct RdbNotes {
   std::vector<std::pair<std::string, std::string>> aux;  // Commands keep only search indexes.
   std::vector<std::string> functions;                    // Code of each library.
   int64_t unix_seconds = 0;                              // Only commands have it; 0: they don't.
+  const VectorGraphs* graphs = nullptr;  // If set, a save encodes them behind the keys.
 };
 
 struct RdbChunk {
@@ -56,6 +59,8 @@ class SnapshotWriter {
   virtual void Begin(const RdbNotes& notes) = 0;
   virtual void Entry(int database, const node::Entry& entry) = 0;
   virtual void End() = 0;
+  // An AUX field between two entries. Only RDB stores it.
+  virtual void Aux(std::string_view /*name*/, std::string_view /*value*/) {}
   // What modules keep besides keys; goes right after Begin or right before End. Only RDB stores it.
   virtual void ModuleAux(ModuleValues&, ModuleValues::Part) {}
   // `drain` is called within a module's callback when a chunk is full, and must call Take.

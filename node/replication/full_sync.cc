@@ -44,6 +44,7 @@ RdbNotes FullSync::Notes() const {
   if (!content_.only.empty()) return {};
   RdbNotes notes = env_.notes();
   if (!content_.functions) notes.functions.clear();
+  if (!content_.keys) notes.graphs = nullptr;
   return notes;
 }
 

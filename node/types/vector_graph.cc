@@ -314,9 +314,7 @@ bool VectorGraph::Insertion::Step() {
 }
 
 void VectorGraph::Insertion::Finish() {
-  node_->number = static_cast<uint32_t>(graph_.size());
-  if (graph_.nodes_.empty() || node_->level() > graph_.top()) graph_.entry_ = node_->number;
-  graph_.nodes_.push_back(node_);
+  graph_.Append(node_);
   for (int level = 0; level < std::ssize(nearest_by_level_); ++level) {
     graph_.LinkNew(node_->number, level, nearest_by_level_[level]);
   }
@@ -453,6 +451,21 @@ bool VectorGraph::Adopt(std::vector<VectorNode*>* nodes) {
     nodes_[number]->number = number;
     if (nodes_[number]->level() > nodes_[entry_]->level()) entry_ = number;
   }
+  return true;
+}
+
+void VectorGraph::Append(VectorNode* node) {
+  node->number = static_cast<uint32_t>(nodes_.size());
+  if (nodes_.empty() || node->level() > top()) entry_ = node->number;
+  nodes_.push_back(node);
+}
+
+bool VectorGraph::TryLink(uint32_t a, uint32_t b, int level) {
+  const auto has_room = [&](uint32_t number) {
+    return number < size() && at(number).level() >= level && !at(number).IsFull(shape_, level);
+  };
+  if (a == b || !has_room(a) || !has_room(b) || at(a).IsLinked(shape_, level, b)) return false;
+  Link(a, b, level);
   return true;
 }
 

@@ -83,6 +83,10 @@ class VectorGraph {
   // Takes nodes with the links that they have; their numbers are their places. False, with nothing
   // taken, if these break an invariant. REQUIRES: the graph is empty.
   bool Adopt(std::vector<VectorNode*>* nodes);
+  // Takes the node, whose number is then the last one. REQUIRES: it has no links.
+  void Append(VectorNode* node);
+  // Returns false instead of adding a link that would break an invariant.
+  bool TryLink(uint32_t a, uint32_t b, int level);
   // Empties the graph. The caller frees the nodes.
   std::vector<VectorNode*> Release() { return std::exchange(nodes_, {}); }
 

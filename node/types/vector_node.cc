@@ -136,6 +136,10 @@ void VectorNode::ReplaceLink(const VectorShape& shape, int level, uint32_t to, u
   *link = by;
 }
 
+void VectorNode::ClearLinks(const VectorShape& shape) {
+  for (int level = 0; level <= level_; ++level) LinkWords(shape, level)[0] = 0;
+}
+
 void VectorNode::set_attributes(std::string_view text) {
   SetMember::Free(attributes_);
   attributes_ = text.empty() ? nullptr : SetMember::New(text);

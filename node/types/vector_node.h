@@ -93,6 +93,7 @@ class VectorNode {
   // REQUIRES: the link is there.
   void RemoveLink(const VectorShape& shape, int level, uint32_t to);
   void ReplaceLink(const VectorShape& shape, int level, uint32_t to, uint32_t by);
+  void ClearLinks(const VectorShape& shape);
 
   // A number that the owner chooses. It shares a cache line with the start of the vector.
   uint32_t label() const { return label_; }

@@ -1,4 +1,4 @@
-"""KNN at 95% recall beside hnswlib, and the time to link a graph after a restart.
+"""KNN at 95% recall beside hnswlib, and the times to link a graph and to restore it.
 
 slotmesh's CPU includes the network, the query's text and the reply. hnswlib's is that of a function
 call. It is compiled for this processor, and gets huge pages as slotmesh does.
@@ -93,16 +93,25 @@ def _least_ef(searcher: _Searcher, truth: list[set[int]]) -> int:
     return high
 
 
-def _link_after_restart(node: Node, query: bytes) -> list[str]:
+def _await_linked(node: Node, query: bytes) -> None:
+    node.call(*_knn(query, _COUNT))  # It waits until all keys are indexed.
+    poll_until(lambda: probes.index_figure(node, "unlinked_vectors") == 0, "all vectors are linked")
+
+
+def _link(node: Node, query: bytes) -> tuple[float, list[str]]:
+    """Creates the index. Returns its seconds of CPU, and lines for the report."""
+    begin, cpu = time.monotonic(), probes.settled_cpu_seconds(node)
+    node.call(*_CREATE)
+    waits = probes.get_times(node, "during linking", lambda: _await_linked(node, query))
+    return probes.settled_cpu_seconds(node) - cpu, [
+        waits, f"a new index answers at full speed in {time.monotonic() - begin:.0f} s"]
+
+
+def _restart(node: Node, query: bytes) -> str:
     begin = probes.restart(node)
-    node.call(*_knn(query, _COUNT))
-    answered = time.monotonic()
-    node.call(*_knn(query, _COUNT))
-    scan_ms = (time.monotonic() - answered) * 1000
-    waits = probes.get_times(node, "during linking", lambda: poll_until(
-        lambda: probes.index_figure(node, "unlinked_vectors") == 0, "all vectors are linked"))
-    return [waits, f"after a restart, KNN answers in {answered - begin:.1f} s, takes {scan_ms:.0f} "
-                   f"ms at first, and is fast in {time.monotonic() - begin:.0f} s"]
+    waits = probes.get_times(node, "meanwhile", lambda: _await_linked(node, query))
+    return (f"after a restart, KNN answers at full speed in {time.monotonic() - begin:.1f} s; "
+            f"{waits}")
 
 
 def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
@@ -112,11 +121,12 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> str:
         vectors = enumerate(peer.read_vectors(options.keys))
         fill(node.port, (("HSET", number, "v", vector) for number, vector in vectors))
         queries = list(peer.read_vectors(_QUERIES))
-        node.call(*_CREATE)
-        lines = _link_after_restart(node, queries[0])
-        table.add("adding a vector", OURS, probes.settled_cpu_seconds(node) / options.keys * 1e6)
+        seconds, lines = _link(node, queries[0])
+        table.add("adding a vector", OURS, seconds / options.keys * 1e6)
         micros, truth = peer.read_report()
         table.add("adding a vector", "hnswlib", micros)
+        # The recall below is therefore that of a restored graph.
+        lines += [_restart(node, queries[0]) for _ in range(options.rounds)]
         searchers: dict[str, _Searcher] = {OURS: functools.partial(_search, node, queries),
                                            "hnswlib": peer.search}
         efs = {name: _least_ef(searcher, truth) for name, searcher in searchers.items()}

@@ -47,6 +47,7 @@
 #include "node/search/commands/index_expiry.h"
 #include "node/search/commands/queries.h"
 #include "node/search/definitions/index_catalog.h"
+#include "node/search/local/graph_keeper.h"
 #include "node/search/local/local_indexes.h"
 #include "node/search/local/query_memory.h"
 
@@ -71,6 +72,7 @@ struct SearchFamily {
         catalog(deps.engine.keyspace.index_records(), deps.log),
         scheduler(deps.loop),
         indexes(deps.engine, deps.listener, scheduler, catalog),
+        graphs(indexes, scheduler, deps.log),
         servable_slots(deps.engine, deps.cluster),
         query_memory(deps.engine.config),
         context{deps.engine, scheduler, indexes, servable_slots, query_memory},
@@ -85,6 +87,7 @@ struct SearchFamily {
   IndexCatalog catalog;
   Scheduler scheduler;
   LocalIndexes indexes;
+  GraphKeeper graphs;
   ServableSlots servable_slots;
   QueryMemory query_memory;
   SearchContext context;

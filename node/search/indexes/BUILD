@@ -1,5 +1,6 @@
 # The data structures of an index.
 load("//bazel:folder.bzl", "cc_folder", "cc_tests")
+load("//bazel:fuzz.bzl", "fuzz_test")
 
 cc_folder(
     name = "indexes",
@@ -19,5 +20,10 @@ cc_folder(
 
 cc_tests(
     name = "unit_tests",
+    deps = [":indexes"],
+)
+
+fuzz_test(
+    name = "stored_graph_fuzz_test",
     deps = [":indexes"],
 )

@@ -107,6 +107,7 @@ class Index {
   size_t size() const { return size_; }
   // REQUIRES: a VECTOR field.
   const VectorIndex& vectors(FieldId field) const { return *vectors_[field]; }
+  VectorIndex& vectors(FieldId field) { return *vectors_[field]; }
   const StopWords& stop_words() const { return analyzer_.stop_words; }
   const slots::SlotSet& used_slots() const { return used_slots_; }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "node/data/size_class.h"
+#include "node/search/indexes/graph_restorer.h"
 #include "slots/base/check.h"
 
 namespace slotmesh::node::search {
@@ -47,6 +48,7 @@ VectorIndex::VectorIndex(const VectorOptions& options)
       graph_(GraphShapeOf(options), VectorGraph::Linking::kSparse) {}
 
 VectorIndex::~VectorIndex() {
+  *frozen_ = nullptr;
   for (VectorNode* node : unlinked_) VectorNode::Free(node);
   for (VectorNode* node : released_) VectorNode::Free(node);
 }
@@ -79,8 +81,8 @@ void VectorIndex::Put(DocId doc, absl::Span<const float> vectors, std::optional<
       std::swap(nodes[i], former[i]);
       Transfer(nodes[i], *previous, doc);
     } else {
-      nodes[i] = NewUnlinked(vector);
-      nodes[i]->set_label(doc);
+      if (restorer_ != nullptr) nodes[i] = restorer_->Claim(doc, vector);
+      if (nodes[i] == nullptr) nodes[i] = NewUnlinked(doc, vector);
     }
   }
   for (VectorNode* node : former) {
@@ -95,7 +97,8 @@ void VectorIndex::PutBeside(DocId doc, absl::Span<const float> vectors, DocId pr
   for (size_t i = 0; i < std::min(former.size(), NodesOf(doc).size()); ++i) {
     VectorNode* const copy = NodesOf(doc)[i];
     // As a duplicate of the linked node, the document inherits that node when `previous` goes.
-    if (IsUnlinked(former[i]) || !HasVector(*former[i], copy->vector())) continue;
+    if (IsUnlinked(former[i]) || !IsUnlinked(copy) || !HasVector(*former[i], copy->vector()))
+      continue;
     EraseUnlinked(copy);
     ReplaceWithDuplicate(copy, former[i]);
   }
@@ -138,13 +141,22 @@ VectorIndex::Nodes VectorIndex::Detach(DocId doc) {
 
 // --- Nodes ---
 
-VectorNode* VectorIndex::NewUnlinked(const VectorView& vector) {
-  const int level = has_graph_ ? graph_.DrawLevel(levels_) : 0;
+VectorNode* VectorIndex::NewNode(const VectorView& vector, int level) {
   VectorNode* const node = VectorNode::New(shape(), vector, level, /*name=*/{});
   bytes_ += node->MemoryUsage(shape());
+  return node;
+}
+
+VectorNode* VectorIndex::NewUnlinked(DocId doc, const VectorView& vector) {
+  VectorNode* const node = NewNode(vector, has_graph_ ? graph_.DrawLevel(levels_) : 0);
+  node->set_label(doc);
+  AddUnlinked(node);
+  return node;
+}
+
+void VectorIndex::AddUnlinked(VectorNode* node) {
   node->number = unlinked_.size();
   unlinked_.push_back(node);
-  return node;
 }
 
 bool VectorIndex::IsUnlinked(const VectorNode* node) const {
@@ -205,14 +217,18 @@ bool VectorIndex::ShareEqualNode(VectorNode* copy, absl::Span<const VectorGraph:
 // Frees the copy, and gives its document the equal node of the graph.
 void VectorIndex::ReplaceWithDuplicate(VectorNode* copy, VectorNode* node) {
   const DocId doc = copy->label();
-  Nodes& nodes = pages_[doc / kPageDocs]->docs[doc % kPageDocs];
-  std::replace(nodes.begin(), nodes.end(), copy, node);
+  ReplaceNodeOf(doc, copy, node);
   duplicates_.emplace(node, doc);
   Free(copy);
 }
 
+// A document with equal vectors may have the node several times. This replaces one of them.
+void VectorIndex::ReplaceNodeOf(DocId doc, const VectorNode* node, VectorNode* by) {
+  *std::ranges::find(pages_[doc / kPageDocs]->docs[doc % kPageDocs], node) = by;
+}
+
 void VectorIndex::Free(VectorNode* node) {
-  if (node->label() == kRemoved) garbage_bytes_ -= node->MemoryUsage(shape());
+  if (node->label() >= kVacant) garbage_bytes_ -= node->MemoryUsage(shape());
   bytes_ -= node->MemoryUsage(shape());
   VectorNode::Free(node);
 }
@@ -220,6 +236,7 @@ void VectorIndex::Free(VectorNode* node) {
 // --- Work in slices. Each step returns its estimated nanoseconds. ---
 
 bool VectorIndex::Maintain(Budget& budget) {
+  if (restorer_ != nullptr || frozen_.use_count() > 1) return true;
   const auto is_done = [this] {
     return link_backlog() == 0 && removed_.empty() && larger_table_.empty();
   };
@@ -245,6 +262,7 @@ int64_t VectorIndex::StepInsertion() {
   EraseUnlinked(insertion_->node());
   if (!ShareEqualNode(insertion_->node(), insertion_->nearest())) insertion_->Finish();
   insertion_.reset();
+  ++graph_changes_;
   return NanosOf(neighbours * neighbours);
 }
 
@@ -260,12 +278,41 @@ int64_t VectorIndex::StepGrowth() {
 int64_t VectorIndex::StepRemoval() {
   Free(graph_.Remove(removed_.back()->number));
   removed_.pop_back();
+  ++graph_changes_;
   if (graph_.size() == 0) graph_.set_table({});
   const size_t neighbours = shape().room(0);
   return NanosOf(neighbours * neighbours);
 }
 
+bool VectorIndex::StepDissolution() {
+  // `released_` has these nodes too, and frees them by their label.
+  if (!removed_.empty()) {
+    removed_.pop_back();
+    return true;
+  }
+  if (released_.empty()) {
+    released_.shrink_to_fit();
+    return false;
+  }
+  VectorNode* const node = released_.back();
+  // Only a node of the graph can be shared.
+  if (const auto duplicate = FirstDuplicate(node); duplicate != duplicates_.end()) {
+    ReplaceNodeOf(duplicate->second, node, NewUnlinked(duplicate->second, node->vector()));
+    duplicates_.erase(duplicate);
+    return true;
+  }
+  released_.pop_back();
+  if (node->label() >= kVacant) {
+    Free(node);
+  } else {
+    node->ClearLinks(shape());
+    AddUnlinked(node);
+  }
+  return true;
+}
+
 bool VectorIndex::FreeInSlices(Budget& budget) {
+  *frozen_ = nullptr;
   insertion_.reset();
   if (graph_.size() > 0) released_ = graph_.Release();
   do {

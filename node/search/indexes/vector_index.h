@@ -32,8 +32,13 @@
 
 namespace slotmesh::node::search {
 
+class GraphRestorer;
+
 class VectorIndex {
  public:
+  // Points to the graph, or to null once the index frees that.
+  using FrozenGraph = std::shared_ptr<const VectorGraph* const>;
+
   explicit VectorIndex(const VectorOptions& options);
   ~VectorIndex();
   VectorIndex(const VectorIndex&) = delete;
@@ -53,6 +58,13 @@ class VectorIndex {
   // Frees the contents. After the first slice, the index may not be searched or changed.
   bool FreeInSlices(Budget& budget);
 
+  // While the result exists, Maintain() does nothing, so the graph's vectors and links stay as they
+  // are. Documents may still change. REQUIRES: no GraphRestorer is attached.
+  FrozenGraph Freeze() const { return frozen_; }
+
+  size_t graph_size() const { return graph_.size(); }
+  // Counts the nodes that Maintain() has linked or removed.
+  uint64_t graph_changes() const { return graph_changes_; }
   // The number of vectors that Maintain() has yet to link.
   size_t link_backlog() const { return has_graph_ ? unlinked_.size() : 0; }
   // True while a VectorSearch walks the graph. Until then, documents may only be added, and
@@ -64,9 +76,12 @@ class VectorIndex {
   void CheckInvariants() const;
 
  private:
+  friend class GraphRestorer;
   friend class VectorSearch;
 
+  // The labels of nodes without a document. Such a node is garbage.
   static constexpr DocId kRemoved = UINT32_MAX;
+  static constexpr DocId kVacant = UINT32_MAX - 1;  // See graph_restorer.h.
   static constexpr size_t kPageDocs = 128;
   using Nodes = absl::InlinedVector<VectorNode*, 1>;
   using Duplicates = absl::btree_multiset<std::pair<const VectorNode*, DocId>>;
@@ -92,7 +107,9 @@ class VectorIndex {
 
   void Attach(DocId doc, Nodes nodes);
   Nodes Detach(DocId doc);
-  VectorNode* NewUnlinked(const VectorView& vector);
+  VectorNode* NewNode(const VectorView& vector, int level);
+  VectorNode* NewUnlinked(DocId doc, const VectorView& vector);
+  void AddUnlinked(VectorNode* node);
   bool IsUnlinked(const VectorNode* node) const;
   void EraseUnlinked(const VectorNode* node);
   bool HasVector(const VectorNode& node, const VectorView& vector) const;
@@ -100,11 +117,14 @@ class VectorIndex {
   void Discard(VectorNode* node, DocId doc);
   bool ShareEqualNode(VectorNode* copy, absl::Span<const VectorGraph::Hit> nearest);
   void ReplaceWithDuplicate(VectorNode* copy, VectorNode* node);
+  void ReplaceNodeOf(DocId doc, const VectorNode* node, VectorNode* by);
   void Free(VectorNode* node);
 
   int64_t StepInsertion();
   int64_t StepGrowth();
   int64_t StepRemoval();
+  // Turns one of `released_` into an unlinked node, or frees it. Returns false if none is left.
+  bool StepDissolution();
 
   const bool has_graph_;
   const size_t ef_construction_;
@@ -117,12 +137,15 @@ class VectorIndex {
   size_t bytes_ = 0;  // Of nodes and pages.
   size_t garbage_bytes_ = 0;
   mutable size_t walks_ = 0;
+  uint64_t graph_changes_ = 0;
+  const std::shared_ptr<const VectorGraph*> frozen_ = std::make_shared<const VectorGraph*>(&graph_);
+  GraphRestorer* restorer_ = nullptr;  // It sets and clears this itself.
 
   // The graph must not change while either of these is under way.
   std::optional<VectorGraph::Insertion> insertion_;
   std::vector<VectorNode*> larger_table_;
 
-  std::vector<VectorNode*> released_;  // The graph's nodes, during FreeInSlices().
+  std::vector<VectorNode*> released_;  // The graph's nodes, while it is freed or dissolved.
   std::mt19937 levels_;                // The fixed seed makes graphs reproducible.
 };
 

@@ -7,6 +7,7 @@ cc_folder(
         "//node/config",
         "//node/engine",
         "//node/keyspace",
+        "//node/persist",
         "//node/resp",
         "//node/search/definitions",
         "//node/search/execution",

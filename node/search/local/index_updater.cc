@@ -31,6 +31,7 @@ IndexUpdater::IndexUpdater(const Engine& engine, IndexMemory& memory, int databa
       complete_fields_(definition_->fields.size()) {}
 
 IndexUpdater::~IndexUpdater() {
+  restorers_.clear();
   memory_.Change(database_, reported_, {});
   memory_.Discard(std::move(index_));
 }
@@ -50,7 +51,8 @@ void IndexUpdater::OnSlotReplaced(slots::Slot slot) {
   if (slot == scan_slot_) scan_cursor_ = 0;
 }
 
-void IndexUpdater::OnAllReplaced() {
+void IndexUpdater::OnAllReplaced(GraphRestorers restorers) {
+  restorers_ = std::move(restorers);
   stale_ = SlotsOfDatabase(engine_.keyspace, database_);
   needs_rebuild_ = true;
   scanning_ = true;
@@ -107,9 +109,10 @@ bool IndexUpdater::CatchUp(Budget& budget) {
     memory_.Discard(std::exchange(index_, std::make_unique<Index>(definition_)));
     removing_.Clear();
     evicted_ = 0;
+    for (auto& [field, restorer] : restorers_) restorer.Attach(index_->vectors(field));
   }
   needs_maintenance_ = true;
-  if (scanning_ && RemoveStale(budget) && ScanStale(budget)) scanning_ = false;
+  if (scanning_ && Scan(budget)) scanning_ = false;
   while (!budget.ended() && !touched_.empty()) UpdateOldest(budget);
   while (!budget.ended() && UpdateIfAny(index_->NextExpired(engine_.now_ms), budget)) continue;
   MeasureMemory();
@@ -149,6 +152,17 @@ void IndexUpdater::Maintain(Budget& budget) {
   // If the budget has ended, the loop above may have left keys to compact.
   needs_maintenance_ = !maintained || budget.ended();
   MeasureMemory();
+}
+
+bool IndexUpdater::Scan(Budget& budget) {
+  for (auto& [field, restorer] : restorers_) {
+    if (!restorer.AddNodes(budget)) return false;
+  }
+  if (!RemoveStale(budget) || !ScanStale(budget)) return false;
+  for (; !restorers_.empty(); restorers_.erase(restorers_.begin())) {
+    if (!restorers_.begin()->second.Finish(budget)) return false;
+  }
+  return true;
 }
 
 bool IndexUpdater::RemoveStale(Budget& budget) {
@@ -231,8 +245,9 @@ void IndexUpdater::ReportMemory() {
   // own shard may do.
   const bool all_gone = needs_rebuild_ || evicted_ >= documents_;
   const uint64_t gone = all_gone ? measured_.counted : measured_.counted / documents_ * evicted_;
-  const IndexBytes now = {.counted = measured_.counted - gone,
-                          .uncounted = measured_.uncounted + gone + touched_.bytes()};
+  IndexBytes now = {.counted = measured_.counted - gone,
+                    .uncounted = measured_.uncounted + gone + touched_.bytes()};
+  for (const auto& [field, restorer] : restorers_) now.uncounted += restorer.MemoryUsage();
   memory_.Change(database_, reported_, now);
   reported_ = now;
 }

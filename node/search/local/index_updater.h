@@ -11,11 +11,14 @@
 // FT.ALTER keeps the index. A *backfill* then reads each document again, and indexes those that
 // have one of the added fields. The earlier fields stay complete meanwhile.
 //
+// After a load, the scan fills the HNSW graphs that the file has stored (graph_restorer.h).
+//
 // Engine thread only. Borrows the engine and the memory.
 #ifndef SLOTMESH_NODE_SEARCH_LOCAL_INDEX_UPDATER_H_
 #define SLOTMESH_NODE_SEARCH_LOCAL_INDEX_UPDATER_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +27,7 @@
 #include "node/engine/engine.h"
 #include "node/search/execution/document_filter.h"
 #include "node/search/execution/index_info.h"
+#include "node/search/indexes/graph_restorer.h"
 #include "node/search/indexes/index.h"
 #include "node/search/local/index_memory.h"
 #include "node/search/local/touched_keys.h"
@@ -33,6 +37,8 @@ namespace slotmesh::node::search {
 
 // The slots in which this database keeps its keys. A whole database has one slot of its own.
 slots::SlotSet SlotsOfDatabase(const Keyspace& keyspace, int database);
+
+using GraphRestorers = std::map<FieldId, GraphRestorer>;
 
 class IndexUpdater {
  public:
@@ -45,10 +51,12 @@ class IndexUpdater {
   // REQUIRES: the index covers the key. `evicted` is also true for an expired key.
   void OnTouched(const HashedKey& key, bool evicted);
   void OnSlotReplaced(slots::Slot slot);
-  void OnAllReplaced();
+  // The new index takes the graphs of these restorers.
+  void OnAllReplaced(GraphRestorers restorers);
   // REQUIRES: the definition only adds fields, and the index has no Snapshot.
   void OnFieldsAdded(std::shared_ptr<const Definition> definition);
   void OnSnapshotEnded() { needs_maintenance_ |= index_->has_pinned_garbage(); }
+  void OnGraphThawed() { needs_maintenance_ = true; }
 
   // The following four change the index. CatchUp() returns true once IsCurrent().
   bool CatchUp(Budget& budget);
@@ -74,6 +82,8 @@ class IndexUpdater {
   IndexStatus Progress() const;
 
   const Index& index() const { return *index_; }
+  // Empty once the index has its graphs.
+  const GraphRestorers& restorers() const { return restorers_; }
   const std::shared_ptr<const Definition>& definition() const { return definition_; }
   int database() const { return database_; }
   slots::Slot SlotOf(const HashedKey& key) const {
@@ -89,7 +99,8 @@ class IndexUpdater {
 
  private:
   const Database& keys() const { return std::as_const(engine_.keyspace).database(database_); }
-  // These two return true once they are done.
+  // These three return true once they are done.
+  bool Scan(Budget& budget);
   bool RemoveStale(Budget& budget);
   bool ScanStale(Budget& budget);
   void UpdateOldest(Budget& budget);
@@ -106,6 +117,7 @@ class IndexUpdater {
   std::shared_ptr<const Definition> definition_;
   const std::unique_ptr<DocumentFilter> filter_;  // Null without a FILTER.
   std::unique_ptr<Index> index_;
+  GraphRestorers restorers_;    // They are attached to `index_` unless `needs_rebuild_`.
   bool needs_rebuild_ = false;  // CatchUp() must replace the index with an empty one.
   bool scanning_ = true;        // A slot is stale, or is being scanned.
   bool needs_maintenance_ = false;

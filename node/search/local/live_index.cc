@@ -51,11 +51,16 @@ void LiveIndex::OnSlotReplaced(slots::Slot slot) {
   Wake();
 }
 
-void LiveIndex::OnAllReplaced() {
+void LiveIndex::OnAllReplaced(GraphRestorers restorers) {
   // The running queries have matched keys that no longer exist.
   PreemptReaders();
   MarkUsed();
-  updater_.OnAllReplaced();
+  updater_.OnAllReplaced(std::move(restorers));
+  Wake();
+}
+
+void LiveIndex::OnGraphThawed() {
+  updater_.OnGraphThawed();
   Wake();
 }
 

@@ -67,7 +67,8 @@ class LiveIndex : private ScheduledTask {
   // As in IndexUpdater.
   void OnTouched(const HashedKey& key, bool evicted);
   void OnSlotReplaced(slots::Slot slot);
-  void OnAllReplaced();
+  void OnAllReplaced(GraphRestorers restorers = {});
+  void OnGraphThawed();
   // Preempts all readers, because they have parsed their requests with the old definition.
   void OnFieldsAdded(std::shared_ptr<const Definition> definition);
   // The definition is gone. Preempts all readers. Enter() must not follow.

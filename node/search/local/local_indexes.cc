@@ -45,6 +45,15 @@ std::shared_ptr<LiveIndex> LocalIndexes::Find(int database, std::string_view nam
   return found == indexes_.end() ? nullptr : found->second;
 }
 
+std::vector<std::shared_ptr<LiveIndex>> LocalIndexes::All() const {
+  std::vector<std::shared_ptr<LiveIndex>> all;
+  for (const auto& [database, definition] : catalog_.All()) {
+    const auto found = indexes_.find(definition.get());
+    if (found != indexes_.end()) all.push_back(found->second);
+  }
+  return all;
+}
+
 LocalIndexes::Totals LocalIndexes::Count() const {
   Totals totals = {.indexes = indexes_.size()};
   for (const auto& [definition, index] : indexes_) {
@@ -110,6 +119,7 @@ void LocalIndexes::SyncWithCatalog() {
   for (const auto& [definition, index] : dropped) index->Drop();
   listener_.set_follower(indexes_.empty() ? nullptr : this);
   if (!temporary_.empty() && on_temporary_) on_temporary_();
+  if (on_change_) on_change_();
 }
 
 absl::Span<LiveIndex* const> LocalIndexes::IndexesOf(int database) const {

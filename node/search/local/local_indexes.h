@@ -39,12 +39,16 @@ class LocalIndexes : private TouchListener {
   // Null if the database has neither an index nor an alias of that name. The result must not
   // outlive this object.
   std::shared_ptr<LiveIndex> Find(int database, std::string_view name) const;
+  // In the catalog's order.
+  std::vector<std::shared_ptr<LiveIndex>> All() const;
   // The indexes with TEMPORARY. `on_temporary` runs after each change of the catalog that leaves
   // any, and must not use keys.
   const std::vector<std::shared_ptr<LiveIndex>>& temporary() const { return temporary_; }
   void set_on_temporary(std::function<void()> on_temporary) {
     on_temporary_ = std::move(on_temporary);
   }
+  // `on_change` runs after each change of the catalog, and must not use keys.
+  void set_on_change(std::function<void()> on_change) { on_change_ = std::move(on_change); }
   Totals Count() const;
   IndexMemory& memory() { return memory_; }
   IndexBytes bytes() const { return memory_.total(); }
@@ -73,6 +77,7 @@ class LocalIndexes : private TouchListener {
   absl::flat_hash_map<int, std::vector<LiveIndex*>> by_database_;
   std::vector<std::shared_ptr<LiveIndex>> temporary_;
   std::function<void()> on_temporary_;
+  std::function<void()> on_change_;
   std::array<bool, 256> first_bytes_ = {};  // Of the keys that any index covers.
 };
 

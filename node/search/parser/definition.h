@@ -16,7 +16,7 @@ enum class FieldType : uint8_t { kText, kTag, kNumeric, kGeo, kVector };
 
 struct VectorOptions {
   enum class Algorithm : uint8_t { kFlat, kHnsw };
-  enum class Metric : uint8_t { kCosine, kL2, kInnerProduct };
+  enum class Metric : uint8_t { kCosine = 0, kL2 = 1, kInnerProduct = 2 };  // Stored in graphs.
   // The form of the numbers in a hash's field and in a query's parameter.
   enum class Element : uint8_t { kFloat32, kFloat64, kFloat16, kBfloat16, kInt8, kUint8 };
 
