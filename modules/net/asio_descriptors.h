@@ -22,6 +22,7 @@ class AsioDescriptors : public Descriptors {
     tell_ = std::move(tell);
   }
   int Watch(int descriptor, int mask) override;
+  bool empty() const { return masks_.empty(); }
 
  private:
   static constexpr int kEventsMax = 64;

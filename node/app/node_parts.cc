@@ -210,7 +210,13 @@ Node::Parts::Parts(const Environment& environment)
       console({engine, [this] { return standalone.Gather(); }, load, executor.poster(),
                [this] {
                  return cluster == nullptr ? std::nullopt : std::optional(cluster->BuildView());
-               }}) {}
+               }}) {
+  // Sockets that Asio serves, such as a replica's link, must not wait for clients' requests.
+  server.trigger().AllowWaiting(executor.waker(), [this] {
+    return !peer_connections.has_connections() && !migrate_connections.has_connections() &&
+           module_descriptors.empty();
+  });
+}
 
 SnapshotHost Node::Parts::MakeSnapshotHost() {
   return {

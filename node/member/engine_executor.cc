@@ -11,6 +11,7 @@ void EngineExecutor::Post(Task task) {
     refresh_clock_();
     task();
   });
+  waker_.Wake();
 }
 
 void EngineExecutor::PostUrgent(Task task) {

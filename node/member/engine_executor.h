@@ -19,6 +19,7 @@
 #include "absl/status/status.h"
 #include "absl/time/time.h"
 #include "boost/asio/io_context.hpp"
+#include "node/net/waker.h"
 #include "slots/base/posted_tasks.h"
 
 namespace slotmesh::node {
@@ -43,6 +44,8 @@ class EngineExecutor {
   void PostUrgent(Task task);
   // The engine thread calls this while a command keeps it from its event loop.
   void RunUrgent();
+  // Each post wakes it, for an engine that waits outside Asio.
+  Waker& waker() { return waker_; }
 
   // Runs `begin` on the engine thread, and blocks until the callback that it gets has been called.
   // `Result` is a Status or StatusOr. Returns UNAVAILABLE after Stop(), and DEADLINE_EXCEEDED after
@@ -75,6 +78,7 @@ class EngineExecutor {
 
   boost::asio::io_context& io_;
   const Task refresh_clock_;
+  Waker waker_;
   std::mutex mutex_;  // Guards the fields below, and the results of all calls.
   std::condition_variable changed_;
   std::vector<Task> urgent_;

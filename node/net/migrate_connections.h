@@ -41,6 +41,7 @@ class MigrateConnections : public MigrateNetwork {
       : connections_(io, source, kind, tls), blocking_(source, kind, std::move(tls)), timer_(io) {}
 
   BlockingNetwork& blocking() { return blocking_; }
+  bool has_connections() const { return connections_.has_connections(); }
 
   // Called when the time that was asked for has come.
   void OnWake(std::function<void()> wake) { wake_ = std::move(wake); }

@@ -282,7 +282,8 @@ class Link : public std::enable_shared_from_this<Link> {
 
 class Handle : public PeerConnection {
  public:
-  explicit Handle(std::shared_ptr<Link> link) : link_(std::move(link)) {}
+  Handle(std::shared_ptr<Link> link, std::shared_ptr<void> counted)
+      : link_(std::move(link)), counted_(std::move(counted)) {}
   ~Handle() override { link_->Drop(); }
   void Send(std::string bytes) override { link_->Send(std::move(bytes)); }
   void SetReading(bool on) override { link_->SetReading(on); }
@@ -290,6 +291,7 @@ class Handle : public PeerConnection {
 
  private:
   std::shared_ptr<Link> link_;
+  std::shared_ptr<void> counted_;  // For PeerConnections::has_connections().
 };
 
 }  // namespace
@@ -299,7 +301,7 @@ std::unique_ptr<PeerConnection> PeerConnections::Connect(const std::string& host
   auto link = std::make_shared<Link>(io_, kind_, tls_, clock_, listener);
   link->Open(host, port, source_);
   if (silence_ms_ != nullptr) link->EndAfterSilence(*silence_ms_);
-  return std::make_unique<Handle>(std::move(link));
+  return std::make_unique<Handle>(std::move(link), shared_by_connections_);
 }
 
 }  // namespace slotmesh::node

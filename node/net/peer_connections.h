@@ -42,6 +42,7 @@ class PeerConnections : public PeerNetwork {
 
   std::unique_ptr<PeerConnection> Connect(const std::string& host, uint16_t port,
                                           PeerConnection::Listener& listener) override;
+  bool has_connections() const { return shared_by_connections_.use_count() > 1; }
 
  private:
   boost::asio::io_context& io_;
@@ -50,6 +51,7 @@ class PeerConnections : public PeerNetwork {
   const PeerTls tls_;
   const int64_t* const silence_ms_;
   Clock* clock_ = nullptr;
+  const std::shared_ptr<void> shared_by_connections_ = std::make_shared<char>();
 };
 
 }  // namespace slotmesh::node

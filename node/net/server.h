@@ -50,6 +50,7 @@ class Server {
   Server& operator=(const Server&) = delete;
 
   Listeners& listeners() { return listeners_; }
+  TurnTrigger& trigger() { return trigger_; }
   // Starts or ends I/O threads to match `io-threads`. The connections stay. A request may call it.
   absl::Status FollowIoThreads();
   // For a stop. From now on, only the requests that were read before still run.

@@ -34,6 +34,7 @@ class TurnTriggerTest : public testing::Test, protected Poller::Watcher {
   int turns_ = 0;
   std::function<void()> in_turn_ = [] {};
   boost::asio::io_context io_;
+  node::Waker posts_;
   Poller poller_;
   TurnTrigger trigger_{io_, poller_, [this] {
                          ++turns_;
@@ -52,8 +53,8 @@ TEST_F(TurnTriggerTest, EachArrivalMakesOneTurn) {
   }
 }
 
-TEST_F(TurnTriggerTest, TheSecondPollIsSkippedWhileItFindsNothingAndNothingIsLost) {
-  for (int i = 0; i <= TurnTrigger::kSkipsMax; ++i) {
+TEST_F(TurnTriggerTest, AStayIsSkippedWhileItFindsNothingAndNothingIsLost) {
+  for (int i = 0; i < TurnTrigger::kSkipsMax; ++i) {
     Send();
     RunOneHandler();
   }
@@ -73,6 +74,39 @@ TEST_F(TurnTriggerTest, AsioRunsBetweenTheTurnsOfBusySockets) {
   Send();
   RunOneHandler();
   EXPECT_EQ(turns_, TurnTrigger::kTurnsMax);
+}
+
+TEST_F(TurnTriggerTest, AWaitingStayEndsWithOrWithoutRequests) {
+  trigger_.AllowWaiting(posts_, [] { return true; });
+  Send();
+  RunOneHandler();
+  EXPECT_EQ(turns_, 2);  // The second one follows the alarm.
+  in_turn_ = [this] {
+    char byte;
+    EXPECT_EQ(recv(ends_[0], &byte, 1, 0), 1);
+    Send();
+  };
+  Send();
+  for (int stays = 0; stays < 5; ++stays) RunOneHandler();
+  EXPECT_GT(turns_, 2 + 5);
+}
+
+TEST_F(TurnTriggerTest, APostEndsAStayAlthoughTheSocketsAreBusy) {
+  trigger_.AllowWaiting(posts_, [] { return true; });
+  in_turn_ = [this] {
+    Send();
+    if (turns_ == 2) posts_.Wake();
+  };
+  Send();
+  RunOneHandler();
+  EXPECT_EQ(turns_, 2);
+}
+
+TEST_F(TurnTriggerTest, AStayOnlyPollsWhileItMayNotWait) {
+  trigger_.AllowWaiting(posts_, [] { return false; });
+  Send();
+  RunOneHandler();
+  EXPECT_EQ(turns_, 1);
 }
 
 TEST_F(TurnTriggerTest, PostsShareATurnUnlessItHasBegun) {

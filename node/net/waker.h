@@ -41,7 +41,8 @@ class Waker final : private Poller::Watcher {
   }
 
   // The owner calls this before it checks for work, after each poll that may consume a wake-up.
-  void BeginWork() { state_.exchange(State::kWorking); }
+  // Returns true if Wake() was called since the owner's last call.
+  bool BeginWork() { return state_.exchange(State::kWorking) == State::kWoken; }
   // Returns false if Wake() was called since BeginWork(). The owner must then work again.
   [[nodiscard]] bool EndWork() { return state_.exchange(State::kWaiting) != State::kWoken; }
   // Like EndWork(), but then sleeps until a Wake() or for `nanos`, even if a descriptor is ready.
