@@ -99,7 +99,7 @@ bool MovedKeys::Delays(node::CommandContext& ctx, node::Args args) {
   }
   node::Client& client = ctx.client();
   waiting_.push_back(ctx.engine().blocked.Block(client));
-  client.parked = node::OwnedArgs(args);
+  client.Park(args);
   client.rerun.active = true;
   client.asking_fresh = client.asking;
   return true;

@@ -186,7 +186,7 @@ node::Authenticator::Outcome UserPart::LogIn(node::CommandContext& ctx, node::Ar
   if (result == REDISMODULE_AUTH_NOT_HANDLED) result = AskAll(ctx, args, client.id(), strings);
   modules_.TouchKeyspace();
   if (client.blocked != 0) {
-    client.parked = node::OwnedArgs(args);
+    client.Park(args);
     client.rerun.active = true;
     return Outcome::kAnswered;
   }

@@ -259,6 +259,13 @@ class Client {
     if (reply_mode == ReplyMode::kOff || reply_mode == ReplyMode::kSkip) output.TruncateTo(begin);
   }
   // Waits, either way: its next requests wait too.
+  // Keeps the running request in `parked`. A large value stays in the connection's buffer, because
+  // a copy for each waiting client could fill the node.
+  void Park(Args args) {
+    parked = OwnedArgs(args, [this](std::string_view word) {
+      return host() == nullptr ? nullptr : host()->BufferOf(word);
+    });
+  }
   bool waits() const { return blocked != 0 || !parked.empty() || single.relayed(); }
   // ShownDatabase() when a request runs. Inside MULTI this follows the queued SELECTs.
   int DatabaseOf(RequestOrigin origin) const {

@@ -9,7 +9,7 @@ namespace slotmesh::node {
 void ParkingLot::Park(Client& client, Args args, ParkReason reason, int slot, int64_t now_ms) {
   CHECK(client.parked.empty());
   CHECK(client.host() != nullptr);
-  client.parked = OwnedArgs(args);
+  client.Park(args);
   places_.push_back({&client, reason, slot, now_ms});
 }
 

@@ -32,7 +32,7 @@ class ParkingLot {
     int64_t since_ms = 0;
   };
 
-  // Keeps a copy of the request in client.parked. REQUIRES: the client is not parked and has a
+  // Keeps the request in client.parked. REQUIRES: the client is not parked and has a
   // host.
   void Park(Client& client, Args args, ParkReason reason, int slot, int64_t now_ms);
   // Resumes, in the order of arrival, those of whom `ready` says so.

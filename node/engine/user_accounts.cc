@@ -47,7 +47,7 @@ void UserAccounts::Leave(Client& client) {
 // --- Delays. ---
 
 void UserAccounts::Delay(Client& client, Args args) {
-  client.parked = OwnedArgs(args);
+  client.Park(args);
   // A client whose pipeline advances is not idle.
   if (client.delay_ticket == 0) client.last_interaction_ms = engine_.now_ms;
   client.account->Delay(client, engine_.turn_ns);

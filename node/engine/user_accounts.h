@@ -51,7 +51,7 @@ class UserAccounts {
   void Join(Client& client, std::string_view user);
   // From now on, nobody pays for the client. A delayed one never resumes, so it must be closing.
   void Leave(Client& client);
-  // Keeps a copy of the request in client.parked, until the account has tokens.
+  // Keeps the request in client.parked, until the account has tokens.
   void Delay(Client& client, Args args);
 
   // --- Charges. Each accepts a client without an account.

@@ -74,6 +74,19 @@ TEST_F(BigArgumentTest, EveryFormOfSetSharesTheBufferUntilItsBatchHasRun) {
   }
 }
 
+TEST_F(BigArgumentTest, AParkedRequestHoldsItsValueOnlyOnce) {
+  const std::unique_ptr<LocalPeer> admin = Connect();
+  ASSERT_EQ(Ask(*admin, "CLIENT PAUSE 100000 WRITE\r\n"), "+OK\r\n");
+  ASSERT_EQ(Ask(*peer_, Multibulk({"SET", "k", value_}) + "PING\r\n"), "");
+  // Only a word in the batch's own buffer can be shared with the key.
+  std::optional<bool> pinned;
+  within_batch_ = [&] { pinned = entry("k").is_pinned(); };
+  Ask(*admin, "CLIENT UNPAUSE\r\n");
+  EXPECT_EQ(pinned, true);
+  EXPECT_EQ(peer_->Receive(), "+OK\r\n+PONG\r\n");
+  EXPECT_TRUE(stored("k") == value_);
+}
+
 TEST_F(BigArgumentTest, AQuietOrClosedConnectionReleasesTheBuffer) {
   Ask(*peer_, Multibulk({"SET", "quiet", value_}));
   server_.Housekeep();

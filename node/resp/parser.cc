@@ -70,6 +70,11 @@ void RequestBatch::Clear() {
 }
 
 absl::Span<char> RequestParser::PrepareRead() {
+  // A big argument gets its buffer only now, when the requests before it have run and released
+  // theirs. A pipeline of large values would otherwise hold two at a time.
+  if (bulk_left_ >= static_cast<int64_t>(kBigArgument) && big_ == nullptr &&
+      buffer_.size() - pos_ < big_size()) [[unlikely]]
+    StartBig();
   // A request that the last read has cut suggests a long pipeline.
   if (!big_incomplete())
     return buffer_.PrepareTail(buffer_.size() == 0 ? kReadChunk : 2 * kReadChunk);
@@ -264,7 +269,6 @@ RequestParser::Step RequestParser::ReadBulkLength() {
   }
   pos_ += line.size() + 2;
   bulk_left_ = *size;
-  if (static_cast<size_t>(*size) >= kBigArgument && buffer_.size() - pos_ < big_size()) StartBig();
   return Step::kDone;
 }
 

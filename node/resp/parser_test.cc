@@ -232,6 +232,16 @@ TEST(RequestParserTest, BigArgumentIsReadInPlaceAndCanBeTakenOver) {
   EXPECT_EQ(std::string_view(taken->bytes(), taken->length()), value);
 }
 
+TEST(RequestParserTest, ABigArgumentGetsItsBufferOnlyAfterTheRequestsBeforeItHaveRun) {
+  RequestParser parser;
+  RequestBatch batch;
+  parser.Feed("PING\r\n*2\r\n$4\r\nECHO\r\n$1000000\r\nv");
+  parser.Parse(&batch);
+  EXPECT_EQ(batch.size(), 1u);
+  EXPECT_LT(parser.memory_bytes(), 100'000u);
+  EXPECT_EQ(parser.PrepareRead().size(), 1'000'001u);
+}
+
 TEST(RequestParserTest, SeveralBigArgumentsInAnyPieces) {
   const Words words = {"MSET", "a", std::string(40000, 'a'), "b", std::string(33000, 'b')};
   const std::string bytes = Multibulk(words) + Multibulk({"PING"}) + Multibulk(words);
