@@ -2,12 +2,14 @@
 
 #include <fcntl.h>
 #include <sys/statvfs.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <vector>
 
 #include "slots/base/strings.h"
 
@@ -53,19 +55,27 @@ uint64_t LocalFile::Room() const {
   return std::max(disk.f_bavail * disk.f_frsize, reserve) - reserve;
 }
 
-absl::Status LocalFile::Append(std::string_view bytes) {
+absl::Status LocalFile::AppendAll(absl::Span<const std::string_view> pieces) {
   if (size_ >= room_checked_until_) {
     if (Room() == 0) {
       return absl::ResourceExhaustedError(StrCat("the disk of ", folder_, " is nearly full"));
     }
     room_checked_until_ = size_ + kRoomCheckBytes;
   }
-  while (!bytes.empty()) {
-    const ssize_t written = write(descriptor_, bytes.data(), bytes.size());
+  std::vector<iovec> parts;
+  for (const std::string_view piece : pieces) {
+    if (!piece.empty()) parts.push_back({const_cast<char*>(piece.data()), piece.size()});
+  }
+  for (absl::Span<iovec> rest = absl::MakeSpan(parts); !rest.empty();) {
+    const ssize_t written = writev(descriptor_, rest.data(), static_cast<int>(rest.size()));
     if (written < 0 && errno == EINTR) continue;
     if (written < 0) return Error("write");
-    bytes.remove_prefix(static_cast<size_t>(written));
-    size_ += static_cast<uint64_t>(written);
+    auto bytes = static_cast<size_t>(written);
+    size_ += bytes;
+    for (; !rest.empty() && bytes >= rest[0].iov_len; rest.remove_prefix(1))
+      bytes -= rest[0].iov_len;
+    if (bytes > 0)
+      rest[0] = {static_cast<char*>(rest[0].iov_base) + bytes, rest[0].iov_len - bytes};
   }
   return absl::OkStatus();
 }

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
+#include "absl/types/span.h"
 
 namespace slotmesh::node {
 
@@ -29,7 +30,9 @@ class LocalFile {
   LocalFile(const LocalFile&) = delete;
   LocalFile& operator=(const LocalFile&) = delete;
 
-  absl::Status Append(std::string_view bytes);
+  absl::Status Append(std::string_view bytes) { return AppendAll({&bytes, 1}); }
+  // REQUIRES: at most IOV_MAX pieces.
+  absl::Status AppendAll(absl::Span<const std::string_view> pieces);
   absl::Status Sync() const;
   uint64_t size() const { return size_; }
   // Also makes the system read ahead. REQUIRES: the bytes lie within size().

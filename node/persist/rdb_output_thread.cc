@@ -7,16 +7,12 @@
 
 #include "node/codec/crc64.h"
 #include "node/codec/rdb_format.h"
+#include "node/threads/pause.h"
 
 namespace slotmesh::node {
 namespace {
 
-// Lets the engine run if it waits for the same core. Else it would wait until the scheduler's next
-// tick, up to 4 ms. A short sleep keeps the thread's share of a busy machine, which a nice value
-// or a yield would give away.
-void LetTheEngineRun() { std::this_thread::sleep_for(std::chrono::nanoseconds(1)); }
-
-// About 400 µs of work. A pause takes the kernel's timer slack, 50 µs by default.
+// About 400 µs of work.
 constexpr size_t kBytesBetweenPauses = 64 << 10;
 
 }  // namespace

@@ -3,13 +3,17 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <climits>
 #include <condition_variable>
 #include <deque>
 #include <mutex>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "node/persist/local_file.h"
 #include "node/threads/lazy_thread.h"
+#include "node/threads/pause.h"
 #include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 
@@ -59,7 +63,8 @@ class SpillQueue::Store {
       work_.notify_one();
       return {};
     }
-    writing_ = false;  // The piece is still in memory, so the replica need not wait for the disk.
+    // A piece that is being written is still in memory, so the replica need not wait for the disk.
+    if (writing_ > 0) --writing_;
     return tail_.empty() ? Piece() : PopTail();
   }
 
@@ -102,10 +107,7 @@ class SpillQueue::Store {
       }
       CheckRoom(lock);
       // Reads and writes take turns with equal bytes, so that neither starves the other.
-      for (const uint64_t end = written_ + kReadBytes;
-           !stopped_ && to_write_ > 0 && written_ < end;) {
-        WriteOne(lock);
-      }
+      if (!stopped_ && to_write_ > 0) WriteSome(lock);
       if (!stopped_ && (std::exchange(awaited_, false) || !status_.ok())) on_ready_();
     }
     lock.unlock();
@@ -125,7 +127,7 @@ class SpillQueue::Store {
         StrCat("the disk of ", folder_, " needs the space of its spilled data"));
   }
 
-  absl::Status Append(std::string_view bytes) {
+  absl::Status Append(absl::Span<const std::string_view> pieces) {
     if (file_ == nullptr) {
       ASSIGN_OR_RETURN(std::shared_ptr<LocalFile> created, LocalFile::Create(folder_));
       file_ = std::move(created);
@@ -133,16 +135,28 @@ class SpillQueue::Store {
     if (room_ < 2 * (written_ - read_)) {
       return absl::ResourceExhaustedError(StrCat("the disk of ", folder_, " has too little room"));
     }
-    return file_->Append(bytes);
+    return file_->AppendAll(pieces);
   }
 
-  void WriteOne(Lock& lock) {
-    const Piece piece = tail_.front();
-    writing_ = true;
+  // The kernel takes one long write at far less cost than many of a backlog's small blocks.
+  void WriteSome(Lock& lock) {
+    std::vector<Piece> pieces;
+    std::vector<std::string_view> parts;
+    const size_t most = std::min<size_t>(to_write_, IOV_MAX);
+    for (uint64_t bytes = 0; bytes < kReadBytes && pieces.size() < most;
+         bytes += parts.back().size())
+      parts.push_back(pieces.emplace_back(tail_[pieces.size()]).bytes);
+    writing_ = pieces.size();
     lock.unlock();
-    const absl::Status status = Append(piece.bytes);
+    const absl::Status status = Append(parts);
+    LetTheEngineRun();
     lock.lock();
-    const bool popped = !std::exchange(writing_, false);
+    const size_t popped = pieces.size() - std::exchange(writing_, 0);
+    // This thread may be the last owner of the popped pieces. The memory gauge does not see what it
+    // frees, and would count that against maxmemory.
+    BufferCharge freed(buffers_);
+    for (size_t i = 0; i < popped; ++i) freed.Add(parts[i].size());
+    pieces.clear();
     if (stopped_) return;
     if (!status.ok()) {
       cannot_write_ = true;
@@ -150,13 +164,14 @@ class SpillQueue::Store {
       return log_.Warning(
           StrCat("The data for a slow replica stays in memory: ", status.message()));
     }
-    written_ += piece.bytes.size();
-    if (popped) {
-      read_ = written_;
-      return;
+    for (size_t i = 0; i < parts.size(); ++i) {
+      written_ += parts[i].size();
+      if (i < popped) {
+        read_ = written_;
+      } else {
+        buffers_.CountSpilled(PopTail().bytes.size());
+      }
     }
-    buffers_.CountSpilled(piece.bytes.size());
-    PopTail();
   }
 
   // Only this thread changes `read_` and `written_`, so it may read them without the lock.
@@ -190,9 +205,9 @@ class SpillQueue::Store {
   uint64_t written_ = 0;
   std::deque<Piece> tail_;
   std::atomic<uint64_t> tail_bytes_ = 0;
-  size_t to_write_ = 0;   // So many pieces at the front of the tail.
-  bool writing_ = false;  // The first of them is on its way into the file.
-  bool reads_ = false;    // Pop has reached the file, so the thread reads ahead.
+  size_t to_write_ = 0;  // So many pieces at the front of the tail.
+  size_t writing_ = 0;   // So many of them are on their way into the file.
+  bool reads_ = false;   // Pop has reached the file, so the thread reads ahead.
   bool awaited_ = false;
   bool cannot_write_ = false;
   bool stopped_ = false;
