@@ -31,14 +31,15 @@ struct SnapshotLimits {
   static SnapshotLimits For(uint64_t used_bytes, bool has_maxmemory) {
     constexpr uint64_t kHealthyBytesPerMilli = 100'000;
     const SnapshotLimits least;
-    return {.burst_weight = std::max(least.burst_weight, used_bytes / 256),
+    return {.burst_weight = least.burst_weight + used_bytes / 256,
             .surplus_bytes = std::max(least.surplus_bytes, used_bytes / 64),
             .slow_after = least.slow_after + absl::Milliseconds(used_bytes / kHealthyBytesPerMilli),
             .keeps_flushed_keys = !has_maxmemory};
   }
 
-  // The weight of the big values that writes may save in quick succession.
-  uint64_t burst_weight = 8 << 20;
+  // The weight of the big values that writes may save in quick succession. This much takes
+  // under a millisecond, and the share of a large process takes less than its fork.
+  uint64_t burst_weight = 4 << 20;
   // The bound of SnapshotConsumer::surplus_bytes().
   uint64_t surplus_bytes = 24 << 20;
   // A snapshot of this age is slow, and must not hold up others any longer.
