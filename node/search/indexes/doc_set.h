@@ -72,14 +72,22 @@ class Bitmap {
   size_t MemoryUsage() const { return words_ == nullptr ? 0 : kWords * sizeof(uint64_t); }
 
   void Add(size_t id) { SetBits(id / 64, Bit(id)); }
-  // Faster than single calls if neighbours share words.
+  // For many ids, it fills cleared words without a branch, and derives the summary from them.
   void AddAll(absl::Span<const LocalId> ids) {
-    for (size_t i = 0; i < ids.size();) {
-      const size_t word = ids[i] / 64;
-      uint64_t bits = 0;
-      for (; i < ids.size() && ids[i] / 64 == word; ++i) bits |= Bit(ids[i]);
-      SetBits(word, bits);
+    constexpr size_t kManyIds = 512;
+    if (ids.size() < kManyIds) {
+      for (const LocalId id : ids) Add(id);
+      return;
     }
+    std::unique_ptr<uint64_t[]> words = std::make_unique<uint64_t[]>(kWords);
+    ForEachWord([&](size_t i) { words[i] = words_[i]; });
+    for (const LocalId id : ids) words[id / 64] |= Bit(id);
+    for (size_t i = 0; i < summary_.size(); ++i) {
+      uint64_t marks = 0;
+      for (size_t bit = 0; bit < 64; ++bit) marks |= uint64_t{words[i * 64 + bit] != 0} << bit;
+      summary_[i] = marks;
+    }
+    words_ = std::move(words);
   }
   void Remove(size_t id) {
     if (Contains(id)) KeepBits(id / 64, ~Bit(id));

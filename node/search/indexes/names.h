@@ -10,6 +10,7 @@
 
 #include "absl/container/flat_hash_set.h"
 #include "absl/hash/hash.h"
+#include "node/data/prefetch.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node::search {
@@ -22,6 +23,7 @@ class NameList {
   std::string_view operator[](uint32_t id) const {
     return {text_.data() + starts_[id], starts_[id + 1] - starts_[id]};
   }
+  void PrefetchPlace(uint32_t id) const { Prefetch(&starts_[id]); }
   size_t MemoryUsage() const { return text_.capacity() + starts_.capacity() * sizeof(uint32_t); }
 
   uint32_t Add(std::string_view name) {
@@ -51,6 +53,11 @@ class NameTable {
   std::optional<uint32_t> Find(const HashedName& name, NameOf name_of) const {
     const auto found = rows_.find(Probe<NameOf>{Tag(name), name.text, name_of});
     return found == rows_.end() ? std::nullopt : std::optional(found->id);
+  }
+  void PrefetchRow(const HashedName& name) const { rows_.prefetch(Row{Tag(name), 0}); }
+  // The number that Find() will probably return. It reads no string.
+  std::optional<uint32_t> Guess(const HashedName& name) const {
+    return Find(name, [&name](uint32_t) { return name.text; });
   }
   size_t MemoryUsage() const { return rows_.capacity() * (sizeof(Row) + 1); }
 
@@ -94,6 +101,7 @@ class NameTable {
 class Dictionary {
  public:
   const NameList& names() const { return names_; }
+  const NameTable& table() const { return table_; }
   std::optional<uint32_t> Find(const HashedName& name) const {
     return table_.Find(name, [this](uint32_t id) { return names_[id]; });
   }

@@ -12,6 +12,21 @@ void TermIndex::FindInflections(const HashedName& stem, TermIds* terms) const {
   }
 }
 
+void TermIndex::PrefetchLookup(const HashedName& word, int miss) const {
+  if (miss == 0) {
+    stems_.table().PrefetchRow(word);
+    return terms_.table().PrefetchRow(word);
+  }
+  const std::optional<TermId> term = terms_.table().Guess(word);
+  if (!term) return;
+  if (miss == 1) {
+    terms_.names().PrefetchPlace(*term);
+    return Prefetch(&postings_[*term]);
+  }
+  Prefetch(terms_.names()[*term].data());
+  Prefetch(postings_[*term].data());
+}
+
 size_t TermIndex::MemoryUsage() const {
   // In units of a TermId. The tree is taken as two thirds full, and a unit of text is half an id.
   const size_t ids = alphabetical_.size() * 3 / 2 + first_of_stem_.capacity() +

@@ -76,6 +76,9 @@ class TermIndex {
     units = std::min(units, text_starts_[doc + 1] - text_starts_[doc]);
     return {texts_.begin() + (text_starts_[doc + 1] - units), units};
   }
+  // A lookup of a word is a chain of so many cache misses. This asks for one link of the chain.
+  static constexpr int kLookupMisses = 3;
+  void PrefetchLookup(const HashedName& word, int miss) const;
   size_t occurrences() const { return occurrences_; }
   size_t MemoryUsage() const;
 

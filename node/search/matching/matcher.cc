@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "node/data/prefetch.h"
 #include "node/search/matching/segment_filter.h"
 #include "node/search/matching/terms.h"
 
@@ -12,6 +13,7 @@ namespace {
 
 // The estimated time of one operation on a hash table, a tree or a heap.
 constexpr int64_t kContainerNanos = 100;
+constexpr size_t kPrefetchedKeysMax = 32;
 
 }  // namespace
 
@@ -21,7 +23,9 @@ Matcher::Matcher(const Snapshot& snapshot, const Query& query, const Scope& scop
       query_(query),
       scope_(scope),
       plan_(index_.definition(), index_.stop_words(), query),
-      vector_matches_(query.vectors.size()) {}
+      vector_matches_(query.vectors.size()) {
+  PrefetchTerms(snapshot, plan_);
+}
 
 Matcher::~Matcher() = default;
 
@@ -207,7 +211,11 @@ Task Matcher::VisitMatches(const TextStatistics* statistics) {
   SegmentScorer& scorer = scorer_.emplace(runner_, index_.definition(), query_, plan_, statistics);
   for (size_t number = 0; number < snapshot_.segments().size(); ++number) {
     if (matches_.segment(number).empty()) continue;
-    co_await scorer.Score(*snapshot_.segments()[number].segment, matches_.segment(number));
+    const Segment& segment = *snapshot_.segments()[number].segment;
+    co_await scorer.Score(segment, matches_.segment(number));
+    // Keys break ties. Those of a few matches lie far apart, so their cache misses should overlap.
+    for (const ScoredDoc& match : absl::MakeSpan(scorer.scored()).subspan(0, kPrefetchedKeysMax))
+      Prefetch(segment.KeyOf(match.doc).data());
     for (absl::Span<const ScoredDoc> left = scorer.scored(); !left.empty();) {
       left = VisitSome(number, left);
       co_await runner_.Spend(0);

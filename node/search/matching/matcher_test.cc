@@ -95,6 +95,22 @@ TEST_F(MatcherTest, AWordFindsItsInflectionsAndScoresByBm25) {
   EXPECT_EQ(Keys(Word("the")), "");
 }
 
+// Long postings take other paths into a bitmap, and to the scores of a few matches.
+TEST_F(MatcherTest, ACommonWordCountsTheSameBesideARareOne) {
+  for (int i = 0; i < 3000; ++i) {
+    Put(StrCat(i),
+        StrCat(R"({"body":")", i % 3 == 0 ? "" : "hat ", i % 5 == 0 ? "hat " : "",
+               i % 500 == 0 ? "wool" : "", R"(","note":")", i % 7 == 0 ? "hat" : "", R"("})"));
+  }
+  Scores common = Find(Word("hat"));
+  Scores rare = Find(Word("wool"));
+  for (int i = 0; i < 3000; ++i)
+    ASSERT_EQ(common.contains(StrCat(i)), i % 3 != 0 || i % 5 == 0 || i % 7 == 0) << i;
+  const Scores both = Find({Clause::Type::kAnd, {Word("hat"), Word("wool")}});
+  EXPECT_EQ(both.size(), 6);
+  for (const auto& [key, score] : both) EXPECT_DOUBLE_EQ(score, common[key] + rare[key]) << key;
+}
+
 TEST_F(MatcherTest, APhraseSkipsStopWordsAndStaysInOneValue) {
   Put("a", R"({"body":"red and green"})");
   Put("b", R"({"body":"green blue red"})");

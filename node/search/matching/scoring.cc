@@ -58,6 +58,15 @@ void SegmentScorer::Count(const Bitmap& matches, FieldId field,
   const double weight = definition_.fields[field].weight;
   frequencies_.resize(scored_.size());
   // The postings have a document once for each occurrence of the term.
+  constexpr size_t kPostingsPerSearch = 64;  // A binary search costs as much as testing so many.
+  if (scored_.size() * kPostingsPerSearch < postings.size()) {
+    for (size_t rank = 0; rank < scored_.size(); ++rank) {
+      for (size_t left = std::ranges::equal_range(postings, scored_[rank].doc).size(); left > 0;
+           --left)
+        frequencies_[rank] += weight;
+    }
+    return;
+  }
   for (const LocalId doc : postings) {
     if (matches.Contains(doc)) frequencies_[ranks_[doc]] += weight;
   }

@@ -32,6 +32,25 @@ bool Fits(const Pattern& pattern, std::string_view term) {
   return term == pattern.text;
 }
 
+void PrefetchTerms(const Snapshot& snapshot, const Plan& plan) {
+  // More lookups would not stay in the cache until their turn, and would hold up the slice.
+  constexpr size_t kLookupsMax = 512;
+  size_t lookups = 0;
+  for (const TermGroup& group : plan.groups) {
+    if (group.pattern.form != Pattern::Form::kExact) continue;
+    const HashedName word(group.pattern.text);
+    for (const FieldId field : group.fields) {
+      lookups += snapshot.segments().size();
+      if (lookups > kLookupsMax) return;
+      for (int miss = 0; miss < TermIndex::kLookupMisses; ++miss) {
+        for (const Snapshot::SegmentView& view : snapshot.segments()) {
+          if (view.segment != nullptr) view.segment->field(field).terms->PrefetchLookup(word, miss);
+        }
+      }
+    }
+  }
+}
+
 Task FindTerms(SliceRunner& runner, const TermIndex& index, const TermGroup& group,
                TermIds* terms) {
   const Pattern& pattern = group.pattern;

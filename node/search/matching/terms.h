@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "node/search/indexes/segment.h"
+#include "node/search/indexes/snapshot.h"
 #include "node/search/matching/plan.h"
 #include "node/search/matching/task.h"
 
@@ -12,6 +13,9 @@ namespace slotmesh::node::search {
 
 // True if the folded term is one that the folded pattern stands for.
 bool Fits(const Pattern& pattern, std::string_view term);
+
+// Lets the cache misses of all segments' lookups overlap, which are most of a rare word's cost.
+void PrefetchTerms(const Snapshot& snapshot, const Plan& plan);
 
 // Appends to *terms. A pattern expands to all its terms, because a cap on their number would make
 // the result depend on how the documents are spread over shards.
