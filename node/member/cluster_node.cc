@@ -394,7 +394,7 @@ void ClusterNode::Tick() {
   state_->EndWaitForMap();
   synced_writes_->Tick();
   own_proposals_->Tick(/*has_loaded=*/role_->loaded(), observer_->machines());
-  observer_->ReportLeftovers(LeftoverSlots());
+  observer_->ReportLeftovers(LeftoverSlots().value_or(slots::SlotSet()));
   router_->Tick();
   SampleBus();
   if (libraries_ != nullptr) libraries_->Tick();

@@ -85,7 +85,7 @@ class ClusterNode {
     return readiness_.Check(DeclarationOf(config), BuildView(), config.has_single_port());
   }
   // Slots that other shards own and of which this node still has keys.
-  slots::SlotSet LeftoverSlots() const { return own_proposals_->LeftoverSlots(); }
+  std::optional<slots::SlotSet> LeftoverSlots() const { return own_proposals_->LeftoverSlots(); }
 
  private:
   explicit ClusterNode(const MemberEnvironment& env) : env_(env), fast_timer_(env.io) {}

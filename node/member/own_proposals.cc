@@ -144,17 +144,22 @@ bool OwnProposals::IsElsewhere(slots::Slot slot) const {
 
 const slots::SlotSet& OwnProposals::FindLeftoverSlots() {
   leftover_ = InspectKeys().slots;
-  leftover_ = LeftoverSlots();
+  leftover_ = ElsewhereAmong(leftover_);
+  has_leftover_ = !leftover_.empty();
   return leftover_;
 }
 
-slots::SlotSet OwnProposals::LeftoverSlots() const {
-  slots::SlotSet leftover;
-  if (leftover_.empty()) return leftover;
-  leftover_.ForEach([&](slots::Slot slot) {
-    if (IsElsewhere(slot)) leftover.Add(slot);
+std::optional<slots::SlotSet> OwnProposals::LeftoverSlots() const {
+  if (!has_leftover_) return std::nullopt;
+  return ElsewhereAmong(leftover_);
+}
+
+slots::SlotSet OwnProposals::ElsewhereAmong(const slots::SlotSet& slots) const {
+  slots::SlotSet elsewhere;
+  slots.ForEach([&](slots::Slot slot) {
+    if (IsElsewhere(slot)) elsewhere.Add(slot);
   });
-  return leftover;
+  return elsewhere;
 }
 
 }  // namespace slotmesh::node

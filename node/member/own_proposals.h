@@ -45,7 +45,8 @@ class OwnProposals {
   // Walks all slots, and returns those that other shards own, of which this node has keys.
   const slots::SlotSet& FindLeftoverSlots();
   // Like FindLeftoverSlots(), but without the walk, so it may miss a new leftover for one tick.
-  slots::SlotSet LeftoverSlots() const;
+  // It is absent in the usual case, which saves DBSIZE and the like the work on an empty set.
+  std::optional<slots::SlotSet> LeftoverSlots() const;
   const HeldSlots& held_slots() const { return held_slots_; }
   HeldSlots& held_slots() { return held_slots_; }
 
@@ -56,6 +57,7 @@ class OwnProposals {
   void SettleDatabases();
   HeldSlots::Held InspectKeys() const;
   bool IsElsewhere(slots::Slot slot) const;
+  slots::SlotSet ElsewhereAmong(const slots::SlotSet& slots) const;
 
   ClusterState& state_;
   Engine& engine_;
@@ -68,6 +70,7 @@ class OwnProposals {
   uint64_t dropped_offset_ = 0;  // The journal offset after the last drop of a database.
   std::optional<EmptyPrimary> empty_primary_;
   slots::SlotSet leftover_;  // As of the last FindLeftoverSlots().
+  bool has_leftover_ = false;
 };
 
 }  // namespace slotmesh::node

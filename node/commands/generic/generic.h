@@ -5,6 +5,7 @@
 #define SLOTMESH_NODE_COMMANDS_GENERIC_GENERIC_H_
 
 #include <functional>
+#include <optional>
 
 #include "absl/types/span.h"
 #include "node/registry/command_spec.h"
@@ -19,7 +20,7 @@ struct GenericFamily {
   bool skip_checksum = false;  // DEBUG SET-SKIP-CHECKSUM-VALIDATION. For tests.
   // Slots that other shards own, of which this node has keys all the same: commands over a whole
   // database do not list them. Null outside cluster mode.
-  std::function<slots::SlotSet()> leftover;
+  std::function<std::optional<slots::SlotSet>()> leftover;
 };
 
 absl::Span<const CommandSpec> GenericCommands();

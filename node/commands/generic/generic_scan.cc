@@ -17,10 +17,10 @@
 namespace slotmesh::node {
 namespace {
 
-slots::SlotSet LeftoverOf(CommandContext& ctx) {
-  if (ctx.db().whole()) return {};  // Its keys are in no hash slot.
+std::optional<slots::SlotSet> LeftoverOf(CommandContext& ctx) {
+  if (ctx.db().whole()) return std::nullopt;  // Its keys are in no hash slot.
   const auto* family = static_cast<const GenericFamily*>(ctx.command().family());
-  return family == nullptr || family->leftover == nullptr ? slots::SlotSet() : family->leftover();
+  return family == nullptr || family->leftover == nullptr ? std::nullopt : family->leftover();
 }
 
 }  // namespace
@@ -29,12 +29,11 @@ slots::SlotSet LeftoverOf(CommandContext& ctx) {
 void Keys(CommandContext& ctx, Args args) {
   const std::string_view pattern = args[1];
   const bool all = pattern == "*";
-  const slots::SlotSet leftover = LeftoverOf(ctx);
-  const bool any_leftover = !leftover.empty();
+  const std::optional<slots::SlotSet> leftover = LeftoverOf(ctx);
   const Reply::Deferred keys = ctx.reply().DeferArray();
   size_t count = 0;
   ctx.db().ForEach([&](int slot, const Entry& entry) {
-    if (any_leftover && leftover.Contains(static_cast<slots::Slot>(slot))) return;
+    if (leftover && leftover->Contains(static_cast<slots::Slot>(slot))) return;
     if (!all && !GlobMatches(pattern, entry.key())) return;
     if (IsHidden(ctx, entry)) return;
     ctx.reply().Bulk(entry.key());
@@ -50,7 +49,7 @@ void Scan(CommandContext& ctx, Args args) {
   if (!cursor) return;
   request.cursor = *cursor;
   if (!ParseScanOptions(ctx, args.subspan(2), ScanTarget::kKeys, &request)) return;
-  KeyScan scan(ctx, request, LeftoverOf(ctx));
+  KeyScan scan(ctx, request, LeftoverOf(ctx).value_or(slots::SlotSet()));
   const uint64_t next =
       request.Run(scan.met(), [&](uint64_t at) { return scan.Step(at, /*slot=*/-1); });
   scan.Finish(CursorText(ctx, next));
@@ -59,12 +58,12 @@ void Scan(CommandContext& ctx, Args args) {
 // RANDOMKEY: nil if there is none.
 void RandomKey(CommandContext& ctx, Args args) {
   constexpr int kLeftoverMax = 100;  // As many of them are met before there counts as none.
-  const slots::SlotSet leftover = LeftoverOf(ctx);
+  const std::optional<slots::SlotSet> leftover = LeftoverOf(ctx);
   std::optional<std::string> key;
   int met = 0;
   do {
     key = RandomLiveKey(ctx.engine(), ctx.db());
-    if (leftover.empty() || !key.has_value() || !leftover.Contains(slots::HashSlot(*key))) break;
+    if (!leftover || !key.has_value() || !leftover->Contains(slots::HashSlot(*key))) break;
     key.reset();
   } while (++met < kLeftoverMax);
   if (!key.has_value()) return ctx.reply().Null();
@@ -74,8 +73,8 @@ void RandomKey(CommandContext& ctx, Args args) {
 // DBSIZE
 void DbSize(CommandContext& ctx, Args args) {
   uint64_t size = ctx.db().size();
-  if (const slots::SlotSet leftover = LeftoverOf(ctx); !leftover.empty()) {
-    leftover.ForEach([&](slots::Slot slot) { size -= ctx.db().slot_size(slot); });
+  if (const std::optional<slots::SlotSet> leftover = LeftoverOf(ctx)) {
+    leftover->ForEach([&](slots::Slot slot) { size -= ctx.db().slot_size(slot); });
   }
   ctx.reply().Integer(static_cast<int64_t>(size));
 }

@@ -95,12 +95,14 @@ void ConfigGet(CommandContext& ctx, Args args) {
   if (user != nullptr && !IsAdministrator(ctx.engine(), *user)) {
     std::erase_if(found, [&](const auto& setting) { return IsCredential(settings, setting); });
   }
-  std::sort(found.begin(), found.end());
   if (ctx.client().single_port) {
     for (ConfigStore::NameValue& setting : found) ShowOnSinglePort(ctx.db().limit(), setting);
   }
-  ctx.reply().Map(found.size());
-  for (const auto& [name, value] : found) {
+  // Views are cheaper to sort than strings.
+  std::vector<std::pair<std::string_view, std::string_view>> sorted(found.begin(), found.end());
+  std::ranges::stable_sort(sorted, {}, [](const auto& setting) { return setting.first; });
+  ctx.reply().Map(sorted.size());
+  for (const auto& [name, value] : sorted) {
     // A name without wildcards comes back as the client has spelled it.
     const auto asked = std::find_if(
         args.begin() + 2, args.end(),
