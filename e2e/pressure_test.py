@@ -6,7 +6,7 @@ import unittest
 
 from benchmark.pressure.cases import DIMENSIONS, Case, select
 from benchmark.pressure.pairwise import covering
-from benchmark.pressure.verdicts import Measure, Outcome, Verdict, compare, judge, summary
+from benchmark.pressure.verdicts import Measure, Outcome, Verdict, compare, judge, lasting, summary
 
 CASE = Case("plain", "save", "tiny")
 
@@ -52,6 +52,12 @@ class VerdictsTest(unittest.TestCase):
         bad = Outcome({Measure.EVICTED: 5, Measure.TAIL: 99}, failure="late")
         self.assertEqual(summary([good, bad, good]),
                          Outcome({Measure.EVICTED: 5, Measure.TAIL: 1}, failure="late"))
+
+    def test_a_finding_lasts_if_it_exceeds_a_tenth_in_each_round(self) -> None:
+        theirs = Outcome({Measure.MEMORY: 100, Measure.TAIL: 20, Measure.EVICTED: 0})
+        first = Outcome({Measure.MEMORY: 109, Measure.TAIL: 30, Measure.EVICTED: 1})
+        second = Outcome({Measure.MEMORY: 120, Measure.TAIL: 23, Measure.EVICTED: 0})
+        self.assertEqual(lasting(CASE, [(first, theirs), (second, theirs)]), [Measure.TAIL])
 
     def test_an_unfinished_event_is_a_finding(self) -> None:
         self.assertEqual(compare(CASE, Outcome(failure="late"), Outcome())[1], ["unfinished: late"])

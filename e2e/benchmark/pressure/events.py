@@ -54,8 +54,10 @@ def _frozen_replica(shard: Shard, stack: ExitStack) -> Finished:
 def _key_move(shard: Shard, _: ExitStack) -> Finished:
     """Moves one slot as `valkey-cli --cluster` does. Each call of the predicate moves some keys."""
     source, target, slot = shard.primary, shard.spare, hash_slot(snapshots.MOVED_TAG)
+    # Valkey waits for the replica here, and by default fails after 2 s.
+    patience = () if shard.ours else ("TIMEOUT", _MIGRATE_TIMEOUT_MS)
     target.call("CLUSTER", "SETSLOT", slot, "IMPORTING", source.node_id())
-    source.call("CLUSTER", "SETSLOT", slot, "MIGRATING", target.node_id())
+    source.call("CLUSTER", "SETSLOT", slot, "MIGRATING", target.node_id(), *patience)
 
     def finished() -> bool:
         if keys := source.call("CLUSTER", "GETKEYSINSLOT", slot, _KEYS_PER_MIGRATE):
@@ -63,7 +65,7 @@ def _key_move(shard: Shard, _: ExitStack) -> Finished:
                         "KEYS", *keys)
             return False
         for node in (target, source):
-            node.call("CLUSTER", "SETSLOT", slot, "NODE", target.node_id())
+            node.call("CLUSTER", "SETSLOT", slot, "NODE", target.node_id(), *patience)
         return True
 
     return finished

@@ -16,7 +16,7 @@ from benchmark.pressure.cases import Case, select
 from benchmark.pressure.data import DataSets
 from benchmark.pressure.shard import Shard
 from benchmark.pressure.trial import Trial
-from benchmark.pressure.verdicts import Outcome, compare, summary
+from benchmark.pressure.verdicts import Outcome, compare, lasting, summary
 from benchmark.pressure.workload import Workload
 from harness.resp import RespError
 from harness.settings import Settings
@@ -59,27 +59,36 @@ class _Search:
         with contextlib.ExitStack() as cleanup:
             peaks = {trial: trial.peak_rate() for trial in self._trials(case, workload, cleanup)}
             rate = min(peaks.values()) * _PEAK_SHARES[case.load]
-            trials = self._trials(case, workload, cleanup) if case.large_keys else iter(peaks)
-            outcomes = [trial.run(rate) for trial in trials]
+            if case.large_keys:
+                outcomes = [trial.run(rate) for trial in self._trials(case, workload, cleanup)]
+            else:
+                # Valkey's trial comes first and ends its nodes. After the peak load, its I/O thread
+                # can keep spinning, and would take a core from slotmesh.
+                outcomes = [trial.run(rate) for trial in reversed(peaks)][::-1]
         return rate * workload.writes_per_pipeline, outcomes
 
 
-def _report(search: _Search, case: Case, rounds: int) -> list[str]:
-    """Runs and prints one case, and returns its findings. Only a finding gets further rounds."""
+def _report(search: _Search, case: Case, rounds: int) -> tuple[list[str], bool]:
+    """Runs and prints one case. Returns its findings, and whether one has lasted in all rounds.
+
+    A further round follows only while a finding lasts.
+    """
     print(case.name, flush=True)
     begin = time.monotonic()
     try:
         rate, outcomes = search.measure(case)
-        lines, findings = compare(case, *outcomes)
-        if findings:
-            more = [search.measure(case)[1] for _ in range(rounds - 1)]
-            lines, findings = compare(case, *map(summary, zip(outcomes, *more, strict=True)))
+        pairs = [outcomes]
+        while (lasts := lasting(case, pairs)) and len(pairs) < rounds:
+            pairs.append(search.measure(case)[1])
+        lines, findings = compare(case, *map(summary, zip(*pairs, strict=True)))
+        findings += [f"in each of {rounds} rounds: {measure.value}" for measure in lasts]
         lines.insert(0, f"{case.keys} keys, {rate:.0f} writes a second, "
                         f"measured in {time.monotonic() - begin:.0f} s")
     except (AssertionError, EOFError, OSError, RespError) as error:
         lines, findings = traceback.format_exc().splitlines(), [f"not measured: {error!r}"]
+        lasts = []
     print("".join(f"    {line}\n" for line in lines), flush=True)
-    return findings
+    return findings, bool(lasts)
 
 
 def run(options: argparse.Namespace, settings: Settings, folder: str) -> int:
@@ -98,9 +107,10 @@ def run(options: argparse.Namespace, settings: Settings, folder: str) -> int:
     if not cases:
         return 2
     search = _Search(options, settings, folder)
-    behind = {case.name: findings for case in cases
-              if (findings := _report(search, case, options.rounds))}
-    print(f"slotmesh is behind in {len(behind)} of {len(cases)} cases "
+    reports = {case.name: _report(search, case, options.rounds) for case in cases}
+    behind = {name: findings for name, (findings, _) in reports.items() if findings}
+    print(f"slotmesh is behind in {len(behind)} of {len(cases)} cases, and in "
+          f"{sum(lasts for _, lasts in reports.values())} by more than a tenth in each round "
           f"(seed {options.seed}, size {options.size:g})")
     for name, findings in behind.items():
         print(name, *findings, sep="\n    ")

@@ -70,6 +70,19 @@ def judge(case: Case, measure: Measure, ours: float, theirs: float) -> Verdict:
     return Verdict.CLOSE if noise and ours <= theirs + noise else Verdict.BEHIND
 
 
+def lasting(case: Case, rounds: Sequence[Sequence[Outcome]]) -> list[Measure]:
+    """The figures that are behind by more than a tenth in each round of ours and the peer's."""
+
+    def is_behind(measure: Measure, ours: Outcome, theirs: Outcome) -> bool:
+        if measure not in ours.figures.keys() & theirs.figures.keys():
+            return False
+        own, other = ours.figures[measure], theirs.figures[measure]
+        return (judge(case, measure, own, other) is Verdict.BEHIND
+                and own > other * (1 + _NOISE_SHARE))
+
+    return [measure for measure in Measure if all(is_behind(measure, *pair) for pair in rounds)]
+
+
 def compare(case: Case, ours: Outcome, theirs: Outcome) -> tuple[list[str], list[str]]:
     """Returns the lines of the case's table, and the findings against slotmesh."""
     lines = [f"{'':28}{'slotmesh':>10}{case.peer:>10}"]
