@@ -28,6 +28,11 @@ def _read(path):
         return file.read()
 
 
+def is_pogocache(binary: str) -> bool:
+    """Pogocache has options of its own, only strings, and no INFO."""
+    return os.path.basename(binary).startswith("pogocache")
+
+
 class Server:
     """One of the two programs, pinned to a core, with an empty database at each start()."""
 
@@ -36,8 +41,12 @@ class Server:
         self._lease = lease_port()
         self.port = self._lease.port
         self._folder = os.path.join(folder, name)
-        command = ["taskset", "-c", core, binary, "--port", self.port, "--bind", "127.0.0.1"]
-        command += ["--save", "", "--appendonly", "no", "--dir", self._folder]
+        command = ["taskset", "-c", core, binary]
+        if is_pogocache(binary):
+            command += ["-p", self.port, "-h", "127.0.0.1", "--threads", 1]
+        else:
+            command += ["--port", self.port, "--bind", "127.0.0.1"]
+            command += ["--save", "", "--appendonly", "no", "--dir", self._folder]
         command += [word for path in modules for word in ("--loadmodule", path)]
         kind = NodeProcess if name.startswith("slotmesh") else Process
         self._process = kind([*command, *arguments], self._folder)
@@ -229,7 +238,8 @@ def run(options, binaries, folder):
     """All that the options ask for: {"speed": ..., "memory": ...}."""
     both = servers(options, binaries, folder)
     try:
-        memory = {} if options.no_memory else measure_memory(options, both)
+        skips_memory = options.no_memory or any(map(is_pogocache, binaries.values()))
+        memory = {} if skips_memory else measure_memory(options, both)
         return {"speed": measure_speed(options, both), "memory": memory}
     finally:
         for server in both:

@@ -11,7 +11,8 @@ from pathlib import Path
 
 from harness.settings import ROOT
 
-REAL = ("test", ".ci/run", ".ci/allowed_skips.txt", "bazel/binaries.sh", "bazel/report_tests")
+REAL = ("test", ".ci/run", ".ci/allowed_skips.txt", "bazel/binaries.sh", "bazel/report_tests",
+        "e2e/releases.txt")
 # Each fake records its call, and fails if the call matches $FAILING.
 PROLOGUE = """#!/bin/bash
 call="${0#$ROOT/bin/} $*"

@@ -4,6 +4,7 @@ import collections
 import dataclasses
 import unittest
 
+from benchmark import instructions
 from benchmark.contenders import OURS, formed
 from benchmark.documents import RECORD_BYTES, record
 from benchmark.sweep.run import Result, measure, text
@@ -88,6 +89,16 @@ class SweepReportTest(unittest.TestCase):
             ["-", "3.00", "-", "-", "alone"],
         ])
         self.assertEqual(lines[-1], "1 of 2 workloads are above 0.9; the geometric mean is 0.50")
+
+
+class InstructionsTest(unittest.TestCase):
+    def test_its_workloads_are_those_of_the_sweep(self):
+        self.assertEqual(set(instructions.NAMES) - {one.name for one in WORKLOADS}, set())
+
+    def test_it_fails_for_one_dearer_workload_or_without_any_comparison(self):
+        ours = {"old": 100.0, "new": 900.0}
+        baselines = ({"old": 96}, {"old": 95}, {})
+        self.assertEqual([instructions.judge(ours, one)[1] for one in baselines], [0, 1, 1])
 
 
 if __name__ == "__main__":
