@@ -19,7 +19,7 @@ from harness.waits import wait_until
 COUNT = 3000
 CREATE = ("FT.CREATE", "near", "SCHEMA", "v", "VECTOR", "HNSW", 8, "TYPE", "FLOAT32", "DIM", 4,
           "DISTANCE_METRIC", "L2", "EF_CONSTRUCTION", 20)
-RESTORED = f"is restored with {COUNT} vectors. 0 are gone, and 0 are new."
+RESTORED = f"is restored with {COUNT} distinct vectors. 0 are gone, and 0 are new."
 
 
 def vector(number: int) -> bytes:
@@ -67,7 +67,8 @@ class GraphsTest(BackupTest):
     def outcome(self, node: Node, documents: int = COUNT) -> str:
         """What the log last said about the graph, once the node finds its documents."""
         await_linked(node, documents)
-        return re.findall(r'The graph of field "v" in index "near" (.*)', node.process.log())[-1]
+        line = r'The graph of field "v" in index "near" of database 0 (.*)'
+        return re.findall(line, node.process.log())[-1]
 
     def assert_finds(self, node: Node, numbers: range) -> None:
         self.assertEqual([nearest(node, number) for number in numbers],
@@ -88,7 +89,7 @@ class GraphsTest(BackupTest):
         write(node, range(COUNT, COUNT + 1))
         await_linked(node, COUNT + 1)
         node.call("DEBUG", "RELOAD")
-        self.assertIn(f"with {COUNT + 1} vectors", self.outcome(node, COUNT + 1))
+        self.assertIn(f"with {COUNT + 1} distinct", self.outcome(node, COUNT + 1))
 
     def test_the_append_only_folder_keeps_a_graph_that_the_keys_correct(self) -> None:
         node = self.standalone({"appendonly": "yes", "appendfsync": "always"})
@@ -103,7 +104,8 @@ class GraphsTest(BackupTest):
         node.kill()
         node.start()
         self.assertEqual(self.outcome(node, COUNT - 50),
-                         f"is restored with {COUNT - 100} vectors. 100 are gone, and 50 are new.")
+                         f"is restored with {COUNT - 100} distinct vectors. "
+                         "100 are gone, and 50 are new.")
         self.assertEqual(nearest(node, 0), [key(100)])
         self.assertNotEqual(nearest(node, 1), [key(1)])
         self.assert_finds(node, range(COUNT - 20, COUNT + 20))
@@ -120,7 +122,9 @@ class GraphsTest(BackupTest):
         self.assertIn("appendonly.aof.graphs cannot be read", node.process.log())
         await_linked(node)
         node.call("FLUSHALL")
-        wait_until(lambda: not path.exists(), SECONDS, "the file of no graph is removed")
+        node.stop()
+        self.assertFalse(path.exists())
+        node.start()
         node.call(*CREATE)
         write(node, range(COUNT, 2 * COUNT))
         node.stop()

@@ -69,10 +69,11 @@ void GraphFile::EndLoading() {
   counted_changes_ = graphs_.Count().changes;
 }
 
-uint64_t GraphFile::CountChanges() {
+uint64_t GraphFile::FollowGraphs() {
   const VectorGraphs::Counts counts = graphs_.Count();
   const uint64_t before = std::exchange(counted_changes_, counts.changes);
   unsaved_changes_ += std::max(before, counts.changes) - std::min(before, counts.changes);
+  if (counts.nodes == 0 && std::exchange(exists_, false)) remover_.Remove(PathWith(""));
   return counts.nodes;
 }
 
@@ -80,12 +81,9 @@ void GraphFile::Tick() {
   if (save_ != nullptr) return save_->StepSoon();
   if (!env_.engine.config.appendonly || env_.engine.now_ms < next_check_ms_) return;
   next_check_ms_ = env_.engine.now_ms + kCheckMillis;
-  const uint64_t nodes = CountChanges();
-  if (nodes == 0) {
-    if (std::exchange(exists_, false)) remover_.Remove(PathWith(""));
-  } else if (unsaved_changes_ >= std::max(kChangesMin, nodes / kNodesPerChange)) {
+  const uint64_t nodes = FollowGraphs();
+  if (nodes > 0 && unsaved_changes_ >= std::max(kChangesMin, nodes / kNodesPerChange))
     SaveInBackground();
-  }
 }
 
 void GraphFile::SaveInBackground() {
@@ -117,7 +115,7 @@ void GraphFile::Close() {
   save_.reset();
   const Engine& engine = env_.engine;
   if (!engine.config.appendonly || engine.loading.active) return;
-  if (CountChanges() == 0 || unsaved_changes_ == 0) return;
+  if (FollowGraphs() == 0 || unsaved_changes_ == 0) return;
   OnSaved(SaveRdb(engine.keyspace, CreateFile(), {.graphs = &graphs_}, {.keys = false}),
           unsaved_changes_);
 }

@@ -53,8 +53,8 @@ class GraphFile {
 
   std::string PathWith(std::string_view prefix) const;
   std::unique_ptr<OutputFile> CreateFile() const;
-  // Returns the number of nodes.
-  uint64_t CountChanges();
+  // Counts the changes, and removes the file if no graph is left. Returns the number of nodes.
+  uint64_t FollowGraphs();
   void SaveInBackground();
   void OnSaved(const absl::Status& status, uint64_t changes);
   void WarnOfLoad(const absl::Status& status);

@@ -101,7 +101,7 @@ void GraphRestorer::Judge() {
   position_ = 0;
   if (!is_damaged_ && vacant_ * kNodesPerVacantMin <= nodes) {
     phase_ = Phase::kRemoveVacant;
-    return report_(StrCat("is restored with ", nodes - vacant_, " vectors. ", vacant_,
+    return report_(StrCat("is restored with ", nodes - vacant_, " distinct vectors. ", vacant_,
                           " are gone, and ", index_->link_backlog(), " are new."));
   }
   phase_ = Phase::kDissolve;

@@ -202,7 +202,7 @@ TEST_F(GraphRestorerTest, Version1StillLoads) {
   Restore({absl::HexStringToBytes(
       "01046e616d65040039b610ce1a63671a0100007f55c2c3679e84b10001000af2eb73cdad25670102000101009561"
       "f1b876b16a660003000102a23d7939")});
-  EXPECT_EQ(outcome_, "is restored with 4 vectors. 0 are gone, and 0 are new.");
+  EXPECT_EQ(outcome_, "is restored with 4 distinct vectors. 0 are gone, and 0 are new.");
 }
 
 }  // namespace

@@ -148,7 +148,7 @@ VectorNode* VectorIndex::NewNode(const VectorView& vector, int level) {
 }
 
 VectorNode* VectorIndex::NewUnlinked(DocId doc, const VectorView& vector) {
-  VectorNode* const node = NewNode(vector, has_graph_ ? graph_.DrawLevel(levels_) : 0);
+  VectorNode* const node = NewNode(vector, has_graph_ ? graph_.DrawLevel(random_) : 0);
   node->set_label(doc);
   AddUnlinked(node);
   return node;
@@ -256,7 +256,10 @@ bool VectorIndex::Maintain(Budget& budget) {
 
 int64_t VectorIndex::StepInsertion() {
   const size_t neighbours = shape().room(0);
-  if (!insertion_) insertion_.emplace(graph_, unlinked_.back(), ef_construction_);
+  // Users often write similar vectors in a row. Linked in that order, such groups would get too few
+  // links to each other, and walks would miss whole groups.
+  if (!insertion_)
+    insertion_.emplace(graph_, unlinked_[random_() % unlinked_.size()], ef_construction_);
   if (insertion_->Step()) return NanosOf(neighbours);
   // The insertion has found the nearest nodes. An equal vector would be among them.
   EraseUnlinked(insertion_->node());

@@ -146,7 +146,7 @@ class VectorIndex {
   std::vector<VectorNode*> larger_table_;
 
   std::vector<VectorNode*> released_;  // The graph's nodes, while it is freed or dissolved.
-  std::mt19937 levels_;                // The fixed seed makes graphs reproducible.
+  std::mt19937 random_;                // The fixed seed makes graphs reproducible.
 };
 
 }  // namespace slotmesh::node::search

@@ -176,6 +176,25 @@ TEST_P(VectorSearchTest, AGraphFindsNearlyAllAndIsExactOnRequest) {
   EXPECT_EQ(MeanRecallDuringChanges(/*exact=*/true), 1);
 }
 
+TEST_P(VectorSearchTest, FindsEachOfManyGroupsThatWereWrittenInARow) {
+  constexpr DocId kGroupDocs = 200;
+  Fill(Algorithm::kHnsw, 0);
+  std::vector<std::vector<float>> centres;
+  for (DocId doc = 0; doc < 30 * kGroupDocs; ++doc) {
+    if (doc % kGroupDocs == 0) centres.push_back(Draw());
+    std::vector<float> vector = Draw();
+    for (size_t i = 0; i < kDimensions; ++i) vector[i] = centres.back()[i] + vector[i] / 20;
+    Put(doc, std::move(vector));
+  }
+  Maintain();
+  double sum = 0;
+  for (const std::vector<float>& centre : centres) {
+    query_ = {.vector = centre, .count = 10, .ef_runtime = 40};
+    sum += Recall();
+  }
+  EXPECT_GT(sum / static_cast<double>(centres.size()), 0.95);
+}
+
 TEST_P(VectorSearchTest, ScansOnlyForSelectiveFiltersAndLargeAnswers) {
   Fill(Algorithm::kHnsw, kDocs);
   Recall();

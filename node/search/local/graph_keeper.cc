@@ -123,7 +123,7 @@ void GraphKeeper::GiveWaitingGraphsTo(LiveIndex& index) {
     if (graph.empty()) continue;
     const std::string subject =
         StrCat("The graph of field ", ShownKey(definition.fields[field].name), " in index ",
-               ShownKey(definition.name), " ");
+               ShownKey(definition.name), " of database ", index.updater().database(), " ");
     restorers.try_emplace(
         field, std::move(graph.mapped()),
         [&log = log_, subject](std::string_view outcome) { log.Notice(StrCat(subject, outcome)); });
