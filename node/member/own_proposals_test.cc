@@ -89,7 +89,7 @@ TEST_F(OwnProposalsTest, KeysInAnotherShardsSlotsStayAndAreListedAsLeftovers) {
   EXPECT_EQ(member.engine.keyspace.size(), 2U);
   EXPECT_EQ(proposals_->LeftoverSlots(), slots::SlotSet::Of(kSlotOfA, kSlotOfA));
   Commit(ledger::SlotsUnassigned{shard(2).id, shard(2).epoch, shard(2).slots});
-  EXPECT_TRUE(proposals_->LeftoverSlots().empty());
+  EXPECT_TRUE(proposals_->LeftoverSlots().value_or(slots::SlotSet()).empty());
 }
 
 TEST_F(OwnProposalsTest, Safety14OnlyANodeWithoutPersistenceResumesEmptyByItself) {

@@ -1,7 +1,9 @@
 // The keyspace stores the buffer into which a connection has read a big value.
 #include <gtest/gtest.h>
 
+#include <cstdint>
 #include <functional>
+#include <iterator>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,6 +14,7 @@
 #include "node/journal/journal.h"
 #include "node/net/testing/local_server.h"
 #include "node/resp/request_text.h"
+#include "node/stats/memory.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -77,14 +80,16 @@ TEST_F(BigArgumentTest, EveryFormOfSetSharesTheBufferUntilItsBatchHasRun) {
 TEST_F(BigArgumentTest, AParkedRequestHoldsItsValueOnlyOnce) {
   const std::unique_ptr<LocalPeer> admin = Connect();
   ASSERT_EQ(Ask(*admin, "CLIENT PAUSE 100000 WRITE\r\n"), "+OK\r\n");
-  ASSERT_EQ(Ask(*peer_, Multibulk({"SET", "k", value_}) + "PING\r\n"), "");
-  // Only a word in the batch's own buffer can be shared with the key.
-  std::optional<bool> pinned;
-  within_batch_ = [&] { pinned = entry("k").is_pinned(); };
+  const std::string value(1 << 20, 'v');
+  const std::string requests = Multibulk({"SET", "k", value}) + "PING\r\n";
+  const ThreadAllocations allocations;
+  const int64_t before = allocations.net_bytes();
+  for (size_t sent = 0; sent < requests.size(); sent += kReadChunk)
+    ASSERT_EQ(Ask(*peer_, std::string_view(requests).substr(sent, kReadChunk)), "");
+  EXPECT_LT(allocations.net_bytes() - before, 2 * std::ssize(value));
   Ask(*admin, "CLIENT UNPAUSE\r\n");
-  EXPECT_EQ(pinned, true);
   EXPECT_EQ(peer_->Receive(), "+OK\r\n+PONG\r\n");
-  EXPECT_TRUE(stored("k") == value_);
+  EXPECT_TRUE(stored("k") == value);
 }
 
 TEST_F(BigArgumentTest, AQuietOrClosedConnectionReleasesTheBuffer) {

@@ -375,7 +375,9 @@ TEST(RequestParserTest, AnIdleParserKeepsOfABigArgumentWhatHasArrived) {
   RequestParser parser;
   RequestBatch batch;
   const std::string value(1'000'000, 'v');
-  parser.Feed("*2\r\n$4\r\nECHO\r\n$1000000\r\n" + value.substr(0, 100'000));
+  parser.Feed("*2\r\n$4\r\nECHO\r\n$1000000\r\n");
+  parser.Parse(&batch);
+  parser.Feed(value.substr(0, 100'000));
   parser.Parse(&batch);
   EXPECT_GT(parser.memory_bytes(), 1'000'000u);
   parser.ReleaseIdle();
