@@ -258,7 +258,6 @@ class Client {
   void HoldBackReply(uint64_t begin) {
     if (reply_mode == ReplyMode::kOff || reply_mode == ReplyMode::kSkip) output.TruncateTo(begin);
   }
-  // Waits, either way: its next requests wait too.
   // Keeps the running request in `parked`. A large value stays in the connection's buffer, because
   // a copy for each waiting client could fill the node.
   void Park(Args args) {
@@ -266,6 +265,7 @@ class Client {
       return host() == nullptr ? nullptr : host()->BufferOf(word);
     });
   }
+  // Waits, either way: its next requests wait too.
   bool waits() const { return blocked != 0 || !parked.empty() || single.relayed(); }
   // ShownDatabase() when a request runs. Inside MULTI this follows the queued SELECTs.
   int DatabaseOf(RequestOrigin origin) const {

@@ -32,8 +32,7 @@ class ParkingLot {
     int64_t since_ms = 0;
   };
 
-  // Keeps the request in client.parked. REQUIRES: the client is not parked and has a
-  // host.
+  // Keeps the request in client.parked. REQUIRES: the client is not parked and has a host.
   void Park(Client& client, Args args, ParkReason reason, int slot, int64_t now_ms);
   // Resumes, in the order of arrival, those of whom `ready` says so.
   void Release(absl::FunctionRef<bool(const Place&)> ready);

@@ -61,9 +61,9 @@ void SegmentScorer::Count(const Bitmap& matches, FieldId field,
   constexpr size_t kPostingsPerSearch = 64;  // A binary search costs as much as testing so many.
   if (scored_.size() * kPostingsPerSearch < postings.size()) {
     for (size_t rank = 0; rank < scored_.size(); ++rank) {
-      for (size_t left = std::ranges::equal_range(postings, scored_[rank].doc).size(); left > 0;
-           --left)
-        frequencies_[rank] += weight;
+      const auto [first, end] =
+          std::equal_range(postings.begin(), postings.end(), scored_[rank].doc);
+      for (auto at = first; at != end; ++at) frequencies_[rank] += weight;
     }
     return;
   }
