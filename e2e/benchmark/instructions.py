@@ -1,7 +1,6 @@
 """Counts the engine thread's instructions with Valgrind's Callgrind, beside the last release.
 
-Unlike times, the counts do not depend on the machine's other load. They include the node's
-periodic work, so they vary by about 2%.
+Unlike times, the counts hardly depend on the machine's other load.
 """
 
 import argparse
@@ -49,6 +48,7 @@ NAMES = (
 )
 _SINGLE = "GET without pipelining"
 _LIMITED = "GET under limits that it does not reach"
+_RUNS = 5
 _PIPELINES = 150
 _SINGLE_REQUESTS = 1000
 # This work depends on the time of a request, which Valgrind multiplies.
@@ -64,7 +64,10 @@ class _Counter:
         self._dumps = itertools.count(1)
 
     def _during(self, work: Callable[[], object]) -> int:
-        work()  # The first run allocates buffers and resolves symbols.
+        # The first run allocates buffers, and the node's periodic work falls into some of the runs.
+        return min(self._once(work) for _ in range(_RUNS))
+
+    def _once(self, work: Callable[[], object]) -> int:
         control = ["vgdb", f"--pid={self._subject.node.process.pid}"]
         process.run([*control, "zero"])
         work()
