@@ -59,10 +59,9 @@ bool IsPrimary(const RoutingView& view) {
 
 }  // namespace
 
-RouteDecision Route(const RoutingView& view, const RouteRequest& request, PresenceOfKeys presence) {
-  if (request.keys.slot == kNoSlot) return {};
+RouteDecision RouteInSlot(const RoutingView& view, const RouteRequest& request,
+                          PresenceOfKeys presence) {
   const Slot slot = static_cast<Slot>(request.keys.slot);
-  if (request.keys.cross_slot) return {RouteOutcome::kCrossSlot, slot, nullptr};
   const ShardInfo* const owner = view.map.Owner(slot);
   if (owner == nullptr) return {RouteOutcome::kUnserved, slot, nullptr};
   const NodeInfo* const primary = view.map.PrimaryOf(slot);

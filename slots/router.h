@@ -93,8 +93,24 @@ struct RouteDecision {
   bool served() const { return outcome == RouteOutcome::kServe; }
 };
 
+// The part of Route() that is not inline. REQUIRES: the request has keys, all in one slot.
+RouteDecision RouteInSlot(const RoutingView& view, const RouteRequest& request,
+                          PresenceOfKeys presence);
+
 // Calls `presence` at most once, and only if the outcome depends on it: in an open slot.
-RouteDecision Route(const RoutingView& view, const RouteRequest& request, PresenceOfKeys presence);
+[[gnu::always_inline]] inline RouteDecision Route(const RoutingView& view,
+                                                  const RouteRequest& request,
+                                                  PresenceOfKeys presence) {
+  if (request.keys.slot == kNoSlot) return {};
+  const Slot slot = static_cast<Slot>(request.keys.slot);
+  if (request.keys.cross_slot) return {RouteOutcome::kCrossSlot, slot, nullptr};
+  // Nearly every request goes to the primary of a slot that is not open.
+  if (view.cluster_ok && view.self != nullptr && view.map.PrimaryOf(slot) == view.self &&
+      view.open.Find(slot) == nullptr) [[likely]] {
+    return {RouteOutcome::kServe, slot, nullptr};
+  }
+  return RouteInSlot(view, request, presence);
+}
 
 }  // namespace slotmesh::slots
 

@@ -40,9 +40,7 @@ struct Subscription {
 
 class NotificationPart : public ModulePart, public node::NotifyListener, public node::UnitEnd {
  public:
-  explicit NotificationPart(Modules& modules) : modules_(modules) {
-    modules.engine().unit_end = this;
-  }
+  explicit NotificationPart(Modules& modules) : modules_(modules) {}
   ~NotificationPart() override {
     ReleaseKeys();
     modules_.engine().unit_end = nullptr;
@@ -125,6 +123,7 @@ class NotificationPart : public ModulePart, public node::NotifyListener, public 
     if (warned_.insert(ctx.module).second) ctx.LogWarning(text);
   }
   void Add(Job job) {
+    FollowUnits();
     // Where nobody ends a unit (a key that expires by itself) the next turn of the loop does.
     if (!std::exchange(posted_, true)) {
       modules_.host().post([this] {
@@ -226,8 +225,12 @@ class NotificationPart : public ModulePart, public node::NotifyListener, public 
     ctx.FreeTracked();
     modules_.TouchKeyspace();
     if (ctx.trigger == nullptr || type == REDISMODULE_NOTIFY_LOADED) return key->Release();
+    FollowUnits();
     keys_.push_back(key);
   }
+
+  // Called with the first work, so that a server without such modules never asks pending().
+  void FollowUnits() { modules_.engine().unit_end = this; }
 
   void RunFirstKeyJob() {
     Job job = std::move(key_jobs_.front());

@@ -13,7 +13,7 @@ namespace slotmesh::node {
 
 // True if `test` holds for the command. For EXEC, also if it holds for any queued command.
 template <typename Test>
-bool AnyCommand(const Request& r, Test test) {
+[[gnu::always_inline]] inline bool AnyCommand(const Request& r, Test test) {
   if (test(*r.command, r.args)) return true;
   if (!Has(r.command->flags(), Flag::kRunsTransaction)) return false;
   const std::vector<QueuedCommand>& queued = r.client.transaction.queued;

@@ -20,6 +20,9 @@ namespace {
 [[gnu::noinline]] slots::KeySlots SlotsOfAllKeys(const Request& r) {
   slots::KeySlots slots;
   const auto add = [&slots](const Command& command, Args args) {
+    if (const size_t word = command.first_key(args); word != 0 && command.single_key() != 0) {
+      return slots.Add(slots::HashSlot(args[word]));
+    }
     for (const slots::KeyRef& key : KeysOf(command, args)) {
       slots.Add(slots::HashSlot(args[key.word]));
     }

@@ -62,11 +62,6 @@ void Journal::AppendActive(const Effect& effect) {
   for (const std::string_view arg : effect.argv) pending_bytes_ += arg;
 }
 
-void Journal::EndUnit() {
-  CHECK_GT(depth_, 0);
-  if (--depth_ == 0 && !pending_.empty()) FlushUnit();
-}
-
 void Journal::Withdraw(size_t first, absl::FunctionRef<bool(size_t, const Effect&)> matches) {
   if (first >= pending_.size()) return;
   ViewPending(first);

@@ -24,6 +24,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/types/span.h"
+#include "slots/base/check.h"
 
 namespace slotmesh::node {
 
@@ -124,7 +125,10 @@ class Journal {
 
   void BeginUnit() { units_begun_ += depth_++ == 0 ? 1 : 0; }
   // REQUIRES: as many as BeginUnit before.
-  void EndUnit();
+  void EndUnit() {
+    CHECK_GT(depth_, 0);
+    if (--depth_ == 0 && !pending_.empty()) FlushUnit();
+  }
   bool in_unit() const { return depth_ > 0; }
   // Units that are open, one within the other.
   int depth() const { return depth_; }
