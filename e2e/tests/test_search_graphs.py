@@ -152,8 +152,6 @@ class GraphsTest(BackupTest):
         self.addCleanup(replica.release)
         replica.start()
         replica.call("CLUSTER", "MEET", primary.host, primary.port)
-        wait_until(lambda: b"cluster_state:ok" in replica.call("CLUSTER", "INFO"), SECONDS,
-                   "the new node has the slot map")
         wait_until(begin_full_sync(primary, replica), SECONDS, "the replica has its copy")
         self.assertEqual(self.outcome(replica), RESTORED)
         replica.await_idle()

@@ -18,6 +18,7 @@
 #include "node/resp/errors.h"
 #include "node/resp/numbers.h"
 #include "slots/base/host_port.h"
+#include "slots/base/status_macros.h"
 #include "slots/base/strings.h"
 #include "slots/database_text.h"
 
@@ -153,14 +154,15 @@ absl::Status CheckNoWholeDatabases(const ClusterState& state, const Keyspace& ke
 }
 
 absl::StatusOr<Proposing> ReplicaOf(ClusterState& state, Engine& engine,
-                                    const slots::NodeId& primary) {
+                                    std::string_view primary_id) {
   const auto refuse = [](std::string_view why) {
     return absl::FailedPreconditionError(ToAbsl(why));
   };
+  ASSIGN_OR_RETURN(const slots::NodeInfo* member, FindMember(state, primary_id));
+  const slots::NodeId& primary = member->id;
   if (primary == state.self_id()) return refuse("Can't replicate myself");
   const slots::ShardInfo* shard = state.map().ShardOf(primary);
-  if (shard == nullptr && state.map().FindNode(primary) != nullptr &&
-      !state.map().FindNode(primary)->arbiter) {
+  if (shard == nullptr && !member->arbiter) {
     return absl::AbortedError("That node has no shard yet: it is still joining, try again");
   }
   if (shard == nullptr || shard->primary != primary) {
@@ -501,10 +503,8 @@ void Replicate(CommandContext& ctx, Args args) {
     });
   }
   if (args.size() > 3) return ctx.reply().Error(errors::kSyntax);
-  const slots::NodeInfo* primary = MemberOrRefuse(ctx, *state, args[2]);
-  if (primary == nullptr) return;
-  ProposeOnceFormed(ctx, *state, [state, &engine = ctx.engine(), primary = primary->id](bool) {
-    return ReplicaOf(*state, engine, primary);
+  ProposeOnceFormed(ctx, *state, [state, &engine = ctx.engine(), id = std::string(args[2])](bool) {
+    return ReplicaOf(*state, engine, id);
   });
 }
 

@@ -90,6 +90,22 @@ TEST_F(ClusterForming, AJoinersOwnShardDoesNotUndoItsReplicate) {
   EXPECT_EQ(world.control().state().map()->ShardOf(joiner)->id, FakeControl::ShardIdOf(1));
 }
 
+TEST_F(ClusterForming, ReplicateWaitsWhileAJoinerListsItsPrimaryButLacksTheSettings) {
+  FakeControlLink& link = world.control().AddNode(4);
+  std::unique_ptr<MoveClient> client = world.Add(4, link).Connect();
+  bool awaited = true;
+  link.EditPictures([&awaited](ClusterPicture& picture) {
+    picture.config.awaited = awaited;
+    if (awaited) picture.remembered = std::exchange(picture.map, ClusterPicture().map);
+  });
+  world.Settle();
+  EXPECT_EQ(client->Run(StrCat("CLUSTER REPLICATE ", IdOf(1))), "");
+  EXPECT_FALSE(world.RunUntil([&] { return !client->waits(); }, absl::Seconds(1)));
+  awaited = false;
+  link.EditPictures([](ClusterPicture&) {});
+  EXPECT_EQ(Finish(*client, ""), "+OK\r\n");
+}
+
 TEST_F(ClusterForming, AWaitThatIsTooLongEndsWithWhatIsInItsWay) {
   Seal();
   std::unique_ptr<MoveClient> client = world.node(1).Connect();

@@ -150,16 +150,23 @@ const slots::ShardInfo* ShardOrRefuse(CommandContext& ctx, const ClusterState& s
   return nullptr;
 }
 
+absl::StatusOr<const slots::NodeInfo*> FindMember(const ClusterState& state, std::string_view word,
+                                                  std::string_view unknown) {
+  const std::optional<slots::NodeId> id = slots::NodeId::FromHex(word);
+  if (!id.has_value() || state.picture().Shown().FindNode(*id) == nullptr) {
+    return absl::NotFoundError(StrCat(unknown, word));
+  }
+  if (const slots::NodeInfo* node = state.map().FindNode(*id)) return node;
+  if (!state.picture().config.awaited) return MajorityMissing();
+  return absl::AbortedError(
+      "This node still waits for its cluster's users and settings, try again");
+}
+
 const slots::NodeInfo* MemberOrRefuse(CommandContext& ctx, const ClusterState& state,
                                       std::string_view word, std::string_view unknown) {
-  const std::optional<slots::NodeId> id = slots::NodeId::FromHex(word);
-  const slots::NodeInfo* node = id.has_value() ? state.map().FindNode(*id) : nullptr;
-  if (node != nullptr) return node;
-  if (id.has_value() && state.picture().Shown().FindNode(*id) != nullptr) {
-    ctx.reply().Error(MajorityMissing());
-  } else {
-    ctx.reply().Error(StrCat(unknown, word));
-  }
+  const absl::StatusOr<const slots::NodeInfo*> node = FindMember(state, word, unknown);
+  if (node.ok()) return *node;
+  ctx.reply().Error(node.status());
   return nullptr;
 }
 

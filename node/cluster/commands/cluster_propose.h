@@ -42,10 +42,15 @@ absl::Status CheckFenced(const ClusterState& state, const slots::SlotSet& slots)
 absl::StatusOr<const slots::ShardInfo*> OwnShard(const ClusterState& state);
 // The same, or null with the refusal in the reply.
 const slots::ShardInfo* ShardOrRefuse(CommandContext& ctx, const ClusterState& state);
-// A member by the id in `word`, or null with `unknown` and the word in the reply.
+inline constexpr std::string_view kUnknownNode = "Unknown node ";
+// A member by the id in `word`. If there is none, the error is `unknown` and the word. Aborted if
+// this node lists the member, but is still joining the cluster.
+absl::StatusOr<const slots::NodeInfo*> FindMember(const ClusterState& state, std::string_view word,
+                                                  std::string_view unknown = kUnknownNode);
+// The same, or null with the refusal in the reply.
 const slots::NodeInfo* MemberOrRefuse(CommandContext& ctx, const ClusterState& state,
                                       std::string_view word,
-                                      std::string_view unknown = "Unknown node ");
+                                      std::string_view unknown = kUnknownNode);
 
 }  // namespace slotmesh::node::cluster_commands
 

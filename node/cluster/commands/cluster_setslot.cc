@@ -107,7 +107,7 @@ absl::StatusOr<Proposing> GiveTo(Engine& engine, const ClusterFamily& family, sl
 
 // Tools send this to one node right after another, so the map here is often one change behind.
 void SetOwner(CommandContext& ctx, ClusterState& state, slots::Slot slot, std::string_view word) {
-  const slots::NodeInfo* node = PrimaryOrRefuse(ctx, state, word, "Unknown node ");
+  const slots::NodeInfo* node = PrimaryOrRefuse(ctx, state, word, kUnknownNode);
   if (node == nullptr) return;
   ProposeOnceFormed(ctx, state,
                     [&engine = ctx.engine(), &family = ctx.family<ClusterFamily>(), slot,
