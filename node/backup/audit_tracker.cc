@@ -23,8 +23,7 @@ void AuditTracker::OnUploaded(const backup::Segment& segment) {
 void AuditTracker::DemandFullAudit() {
   full_demanded_ = true;
   next_request_ms_ = 0;
-  // Until the result, the node requests no pruning and does not report the state "recording". A
-  // pruning that LogScanner already has continues.
+  // Until the result, the node requests no pruning and does not report the state "recording".
   if (verdict_ == Verdict::kRestorable) verdict_ = Verdict::kUnknown;
 }
 

@@ -35,10 +35,13 @@ class LogScanner {
   // Each of these replaces an earlier request of its kind that is not done.
   void Audit(const backup::AuditRequest& request);
   void Prune(const backup::Retention& retention);
+  // Ends the requested pruning. At most one more object is deleted.
+  void CancelPruning();
   Results TakeResults();
 
  private:
   absl::StatusOr<bool> Step();
+  absl::Status PruneOnce(backup::Repository& repository);
 
   const BufferAccount buffers_;
   // Only the worker's thread uses these members.
@@ -48,6 +51,7 @@ class LogScanner {
   std::mutex mutex_;  // Guards the members below.
   std::shared_ptr<const backup::AuditRequest> background_audit_;
   std::optional<backup::Retention> pruning_;
+  bool pruning_cancelled_ = false;
   Results results_;
   RepositoryWorker worker_;  // Last, because its thread uses the other members.
 };

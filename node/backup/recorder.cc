@@ -174,6 +174,7 @@ void Recorder::Perform(const RecordingOutput& out) {
   if (out.segment_end != SegmentEnd::kNo)
     spool_.EndSegment(/*due=*/out.segment_end == SegmentEnd::kUpload);
   if (out.drops_spool_up_to.has_value()) spool_.DropUpTo(*out.drops_spool_up_to);
+  if (out.cancels_pruning) scanner_.CancelPruning();
   if (out.audit.has_value()) housekeeper_.Audit(*out.audit);
   if (out.background_audit.has_value()) scanner_.Audit(*out.background_audit);
   if (out.pruning.has_value() && env_.source.AllShardsAreCurrent()) scanner_.Prune(*out.pruning);

@@ -337,6 +337,7 @@ void RecordingMachine::ApplyAudit(const RecordingTick& tick, const backup::Audit
                                   Output* out) {
   const bool was_broken = audits_.verdict() == Verdict::kBroken;
   audits_.OnAudit(tick, audit);
+  out->cancels_pruning = audits_.verdict() != Verdict::kRestorable;  // SAFETY 51.
   if (audits_.verdict() == Verdict::kIsCopy) StopSpooling(Mode::kStoppedAsCopy, out);
   // A restore would take the other run, so nothing of this one counts, and no base would help.
   if (audit.competing_run.has_value()) return;
@@ -355,7 +356,10 @@ void RecordingMachine::ApplyAudit(const RecordingTick& tick, const backup::Audit
   if (was_broken) return;  // It is still the same gap.
   ++gaps_;
   Warn(tick.now,
-       StrCat("the repository lacks this shard's base or a part of its log, so the moments ",
+       StrCat(audit.own.claimed_twice
+                  ? "another primary has recorded the same run"
+                  : "the repository lacks this shard's base or a part of its log",
+              ", so the moments ",
               audit.restorable_ms == 0
                   ? ""
                   : StrCat("after ", backup::MomentText(audit.restorable_ms), " and "),

@@ -77,6 +77,20 @@ TEST_F(RecordingMachineTest, ABrokenLogGetsABaseAndAWarningThatOutlastsTheRepair
   EXPECT_EQ(Status().gaps, 1U);
 }
 
+TEST_F(RecordingMachineTest, Safety51AFailedAuditEndsThePruningUnderWay) {
+  EXPECT_FALSE(AuditSucceeds().cancels_pruning);
+  tick_.audit = {.own = {mark_.run}};
+  EXPECT_TRUE(Step().cancels_pruning);
+}
+
+TEST_F(RecordingMachineTest, ARunWithTwoClaimsIsNotReportedAsMissingObjects) {
+  tick_.audit = {.own = {mark_.run}};
+  tick_.audit->own.claimed_twice = true;
+  const std::vector<std::string> warnings = Step().warnings;
+  ASSERT_FALSE(warnings.empty());
+  EXPECT_NE(warnings[0].find("another primary has recorded the same run"), std::string::npos);
+}
+
 TEST_F(RecordingMachineTest, Safety50AYoungerLineageIsOutrankedAtOnceButOnlyWithTheLease) {
   tick_.surely_primary = false;
   AuditFindsCompetingRun(200, tick_.now.wall_ms);

@@ -80,6 +80,7 @@ struct RecordingOutput {
   // Ends the spool's open file. With kUpload, all files become due.
   SegmentEnd segment_end = SegmentEnd::kNo;
   std::optional<uint64_t> drops_spool_up_to;
+  bool cancels_pruning = false;
   // Repeat each of these three until it succeeds, or another one replaces it.
   std::optional<backup::AuditRequest> audit;
   std::optional<backup::AuditRequest> background_audit;  // For AuditFully().
