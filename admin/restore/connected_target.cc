@@ -15,13 +15,18 @@ namespace slotmesh::admin {
 namespace {
 
 // A node indexes a key after it has acknowledged the write, and only then needs the memory for it.
-// Other clients' writes may keep the queue from ever being empty, so the wait is bounded.
+// Other clients' writes may keep the queue from ever being empty, so the wait lasts only while the
+// queue shrinks.
 void AwaitIndexing(const ClusterWriter::Environment& cluster, const HostPort& primary) {
   absl::StatusOr<RespClient> client = cluster.open(primary);
   if (!client.ok()) return;
-  for (Poll poll(cluster, absl::Seconds(10), absl::Milliseconds(20)); poll.Next();) {
+  uint64_t least = UINT64_MAX;
+  for (Poll poll(cluster, absl::Seconds(10), absl::Milliseconds(20)); least > 0 && poll.Next();) {
     const absl::StatusOr<node::ReplyValue> info = client->Ask({"INFO", "search"});
-    if (!info.ok() || InfoNumber(ParseInfoFields(info->text), "search_pending_keys") == 0) return;
+    if (!info.ok()) return;
+    const uint64_t pending = InfoNumber(ParseInfoFields(info->text), "search_pending_keys");
+    if (pending < least) poll.ExtendDeadline();
+    least = std::min(least, pending);
   }
 }
 

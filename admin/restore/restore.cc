@@ -96,7 +96,7 @@ class Restorer {
 
   // The plan, which Check() makes for Write().
   std::vector<ModuleDelivery> module_records_;
-  std::vector<slots::WholeDatabase> databases_;
+  std::vector<SavedDatabase> databases_;
   std::vector<slots::UserNamespace> namespaces_;
   LibraryTexts libraries_;
   ConfigPlan config_;
@@ -262,9 +262,14 @@ absl::Status Restorer::CheckKeys(KeyBatches::OnProgress go_on) {
   RETURN_IF_ERROR(lookups.Flush());
   report_.expired = keys_.expired();
   report_.existing = lookups.existing();
-  if (options_.replace || options_.keep_existing || report_.existing == 0) return absl::OkStatus();
   // A user who means one database must not be advised to overwrite both of that number.
   const bool is_ambiguous = options_.choice.database.has_value() && has_ordinary && has_whole;
+  if (is_ambiguous && options_.replace) {
+    report_.warnings.emplace_back(
+        "Warning: --database selects both a whole database and the keys of all hash slots. "
+        "--only whole or --only ordinary selects one kind.");
+  }
+  if (options_.replace || options_.keep_existing || report_.existing == 0) return absl::OkStatus();
   return RefuseRestore(
       absl::StrCat(target_.name(), " has ", report_.existing, " of the ",
                    Counted(report_.restored, "key"), " already, such as ",

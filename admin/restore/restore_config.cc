@@ -140,21 +140,25 @@ absl::Status CheckMemoryHeld(RestoreTarget& target, std::optional<uint64_t> limi
   return absl::OkStatus();
 }
 
-absl::Status CreateOneDatabase(const slots::DatabaseName& name, const slots::DatabaseLimit& limit,
-                               bool isolated, RestoreTarget& target) {
+// Returns the id of its shard's primary. `on` is such an id, or empty for any shard.
+absl::StatusOr<std::string> CreateOneDatabase(const slots::DatabaseName& name,
+                                              const slots::DatabaseLimit& limit, bool isolated,
+                                              const std::string& on, RestoreTarget& target) {
   ASSIGN_OR_RETURN(AdminClient* const admin, target.Admin());
   wire::CreateDatabaseRequest request;
   *request.mutable_name() = ToWire(name);
   request.set_maxmemory(limit.maxmemory);
   request.set_policy(limit.policy);
   request.set_isolated(isolated);
-  return admin->Call<wire::CreateDatabaseReply>(request).status();
+  request.set_on(on);
+  ASSIGN_OR_RETURN(const auto reply, admin->Call<wire::CreateDatabaseReply>(request));
+  return reply.database().node();
 }
 
 // A namespace begins with a user's first database, and outlasts it.
 absl::Status CreateEmptyNamespace(const slots::UserNamespace& wanted, RestoreTarget& target) {
   const slots::DatabaseName name{wanted.user, 0};
-  RETURN_IF_ERROR(CreateOneDatabase(name, wanted.limit, wanted.isolated, target));
+  RETURN_IF_ERROR(CreateOneDatabase(name, wanted.limit, wanted.isolated, "", target).status());
   ASSIGN_OR_RETURN(AdminClient* const admin, target.Admin());
   wire::DeleteDatabaseRequest request;
   *request.mutable_name() = ToWire(name);
@@ -256,15 +260,17 @@ absl::Status ApplyConfig(const backup::ClusterRecord& changes, RestoreTarget& ta
   return ApplyToCluster(changes, *admin, warnings);
 }
 
-absl::Status CreateDatabases(const std::vector<slots::WholeDatabase>& databases,
+absl::Status CreateDatabases(const std::vector<SavedDatabase>& databases,
                              const std::vector<slots::UserNamespace>& namespaces,
                              RestoreTarget& target) {
-  for (const slots::WholeDatabase& database : databases) {
+  std::map<std::pair<std::string, size_t>, std::string> nodes;  // By user and file.
+  for (const SavedDatabase& database : databases) {
     if (target.HasDatabase(database.name)) continue;
     const auto owner =
         std::ranges::find(namespaces, database.name.user, &slots::UserNamespace::user);
     const bool isolated = owner != namespaces.end() && owner->isolated;
-    RETURN_IF_ERROR(CreateOneDatabase(database.name, database.limit, isolated, target));
+    std::string& on = nodes[{database.name.user, database.file}];
+    ASSIGN_OR_RETURN(on, CreateOneDatabase(database.name, database.limit, isolated, on, target));
   }
   for (const slots::UserNamespace& wanted : namespaces) {
     const auto is_theirs = [&](const slots::WholeDatabase& one) {

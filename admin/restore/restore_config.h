@@ -11,6 +11,7 @@
 #include "admin/import/library_copy.h"
 #include "admin/repository/records.h"
 #include "admin/restore/restore_target.h"
+#include "admin/restore/saved_keys.h"
 
 namespace slotmesh::admin {
 
@@ -33,8 +34,9 @@ std::vector<std::string> DropEvictingSettings(RestoreTarget& target,
 absl::Status ApplyConfig(const backup::ClusterRecord& changes, RestoreTarget& target,
                          std::vector<std::string>* warnings);
 
-// Creates the `databases` that the target lacks, and the `namespaces` that have none.
-absl::Status CreateDatabases(const std::vector<slots::WholeDatabase>& databases,
+// Creates the `databases` that the target lacks, and the `namespaces` that have none. A user's new
+// databases share a shard if they did so before, because MOVE, SWAPDB and scripts need that.
+absl::Status CreateDatabases(const std::vector<SavedDatabase>& databases,
                              const std::vector<slots::UserNamespace>& namespaces,
                              RestoreTarget& target);
 

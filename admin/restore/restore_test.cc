@@ -221,6 +221,9 @@ TEST_F(RestoreTest, ANumberThatNamesTwoDatabasesIsAdvisedToChooseOne) {
   target_.keys["0"] = {{"a", "own"}};
   options_.choice.database = 0;
   EXPECT_THAT(Refusal(), HasSubstr("Add --only whole or --only ordinary"));
+  options_.replace = options_.dry_run = true;
+  EXPECT_THAT(Succeed().warnings, ElementsAre(HasSubstr("--database selects both")));
+  options_.replace = options_.dry_run = false;
   options_.choice.ordinary = false;
   Succeed();
   EXPECT_THAT(target_.changes, ElementsAre("create /0", "keys /0"));
@@ -439,6 +442,13 @@ TEST_F(RestoreTest, AKeyThatHasExpiredSinceItWasSavedReturnsOnlyWithAShift) {
   options_.choice.shifts_expiries = true;
   Succeed();
   EXPECT_EQ(target_.last_deadline_ms, kNowMs + 500);
+}
+
+TEST_F(RestoreTest, AUsersDatabasesShareAShardIfTheyDidSoBefore) {
+  AddFile(RdbText().WholeDatabase({"", 0}).WholeDatabase({"shop", 0}).WholeDatabase({"", 2}));
+  AddFile(RdbText().WholeDatabase({"", 3}).WholeDatabase({"", 4}));
+  Succeed();
+  EXPECT_THAT(target_.database_nodes, ElementsAre("/0", "shop/0", "/0", "/3", "/3"));
 }
 
 TEST_F(RestoreTest, APatternRestoresOnlyItsKeysAndTheirDatabases) {

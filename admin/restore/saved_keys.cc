@@ -195,13 +195,14 @@ bool SavedKeys::HasChosenDatabase() const {
   });
 }
 
-std::vector<slots::WholeDatabase> SavedKeys::ChosenDatabases() const {
-  std::vector<slots::WholeDatabase> chosen;
-  for (const File& file : files_) {
+std::vector<SavedDatabase> SavedKeys::ChosenDatabases() const {
+  std::vector<SavedDatabase> chosen;
+  for (size_t i = 0; i < files_.size(); ++i) {
+    const File& file = files_[i];
     for (const slots::WholeDatabase& database : file.notes.whole_databases) {
       const bool matched = !choice_.chooses_keys() || file.slots.Contains(database.slot);
       const bool known = std::ranges::count(chosen, database.name, &slots::WholeDatabase::name) > 0;
-      if (matched && !known && choice_.Includes(database.name)) chosen.push_back(database);
+      if (matched && !known && choice_.Includes(database.name)) chosen.push_back({database, i});
     }
   }
   return chosen;

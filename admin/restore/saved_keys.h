@@ -76,6 +76,10 @@ class ExpiryShift {
   int64_t by_ms_;
 };
 
+struct SavedDatabase : slots::WholeDatabase {
+  size_t file = 0;  // The databases of one file were on one shard.
+};
+
 class SavedKeys {
  public:
   struct File {
@@ -112,7 +116,7 @@ class SavedKeys {
   // These two are about whole databases. If keys are chosen, the second has those in which a pass
   // has found a key.
   bool HasChosenDatabase() const;
-  std::vector<slots::WholeDatabase> ChosenDatabases() const;
+  std::vector<SavedDatabase> ChosenDatabases() const;
   LibraryTexts ChosenLibraries() const;
   // Those of the chosen databases, unless keys are chosen. The first file with a name counts.
   std::vector<Index> ChosenIndexes() const;

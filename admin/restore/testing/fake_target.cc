@@ -203,6 +203,10 @@ absl::Status FakeTarget::CallInto(const Message& request, Message* reply) {
     RETURN_IF_ERROR(Record("create " + WholeName(name) + (create->isolated() ? " isolated" : "")));
     const auto slot = static_cast<slots::Slot>(slots::kSlotCount + databases.size());
     databases.push_back({slot, name, {create->maxmemory(), create->policy()}});
+    // Each database without a wish goes to a new shard.
+    database_nodes.push_back(create->on().empty() ? WholeName(name) : create->on());
+    static_cast<wire::CreateDatabaseReply*>(reply)->mutable_database()->set_node(
+        database_nodes.back());
     return absl::OkStatus();
   }
   if (const auto* deletion = dynamic_cast<const wire::DeleteDatabaseRequest*>(&request))
