@@ -233,6 +233,21 @@ absl::Status PrepareFailover(ClusterControl& control, const OperationEnvironment
   return force ? absl::OkStatus() : AwaitSteadyLeader(control, environment);
 }
 
+absl::Status RequestFailover(ClusterControl& control, const OperationEnvironment& environment,
+                             bool force) {
+  environment.Report(Phase::kFailover, force ? "taking over" : "asking the primary to make way");
+  if (!force) return control.Failover(false, false, kStepTimeout);
+  // Without the primary's consent, the ledger first waits for the end of its lease.
+  const absl::Duration lease = control.OwnFailoverState().value_or(FailoverState()).node_timeout;
+  if (lease > kReportWaitEvery) {
+    environment.Report(Phase::kFailover,
+                       StrCat("waiting up to ", absl::FormatDuration(lease),
+                              " (cluster-node-timeout) for the end of the primary's lease"));
+  }
+  return control.Failover(true, environment.accepted.Has(Loss::kRecentWrites),
+                          kStepTimeout + lease);
+}
+
 // True for the map of a removed member, which shows it as the primary of a cluster of its own.
 bool IsAloneWithoutSlots(const slots::SlotMap& map) {
   const auto is_empty = [](const ShardInfo& shard) { return shard.slots.empty(); };
@@ -529,9 +544,7 @@ absl::Status Operations::Failover(bool force) {
   };
   if (!leads(*view)) {
     RETURN_IF_ERROR(PrepareFailover(control_, environment_, *view, force));
-    environment_.Report(Phase::kFailover, force ? "taking over" : "asking the primary to make way");
-    const bool may_lose = force && environment_.accepted.Has(Loss::kRecentWrites);
-    RETURN_IF_ERROR(control_.Failover(force, may_lose, kStepTimeout));
+    RETURN_IF_ERROR(RequestFailover(control_, environment_, force));
     RETURN_IF_ERROR(WaitUntil("the failover", leads, kFailoverTimeout));
   }
   if (was_removed) return absl::AbortedError("the node is no member of the cluster any more");

@@ -424,7 +424,18 @@ class LongTimeoutControl : public FakeControl {
   absl::StatusOr<FailoverState> OwnFailoverState() override {
     return FailoverState{.node_timeout = kNodeTimeout};
   }
+  absl::Status Failover(bool force, bool accept_data_loss, absl::Duration timeout) override {
+    if (force && timeout <= kNodeTimeout) return absl::DeadlineExceededError("the lease holds");
+    return FakeControl::Failover(force, accept_data_loss, timeout);
+  }
 };
+
+TEST_F(OperationsTest, AForcedFailoverWaitsForTheEndOfALongLease) {
+  TestView test(/*replicas=*/true);
+  std::swap(test.map.shards[0].primary, test.map.shards[0].replicas[0]);
+  LongTimeoutControl control(test.map);
+  EXPECT_EQ(Make(control).Failover(true), absl::OkStatus());
+}
 
 TEST_F(OperationsTest, AHandOverWaitsWhileTheLeaderIsNew) {
   TestView test(/*replicas=*/true);
