@@ -227,7 +227,8 @@ void CheckLiveness(const ClusterView& view, const NodeState& member, Findings* o
             ? "It holds no slots, so no key is affected."
             : StrCat("The shard of ", Address(view, shard->primary), " has one copy less.");
     finding.safe_step =
-        StrCat("Start it again with its directory, or repair the network if it runs.",
+        StrCat(replaced ? "If its directory still exists, start it at another address."
+                        : "Start it again with its directory, or repair the network if it runs.",
                OldLedgerWarning(view));
     finding.advice = "If the node or its disk is lost for good";
     finding.command = Slotmesh(view, "remove-node", member.id);

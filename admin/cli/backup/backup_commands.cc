@@ -231,13 +231,18 @@ int64_t KeptSeconds(Recording::Settings settings) {
 
 // A script cannot be asked, so it gets a warning.
 bool AgreesToRetention(const Invocation& cli, const Recording::Settings& current,
-                       const Recording::Settings& settings, bool yes) {
+                       const Recording::Settings& settings, bool records, bool yes) {
   const int64_t before = KeptSeconds(current);
   const int64_t after = KeptSeconds(settings);
   if (after == 0 || after >= before) return true;
-  cli.environment.err(absl::StrCat(
-      "slotmesh: warning: the retention falls from ", backup::DurationText(before), " to ",
-      backup::DurationText(after), ", and the nodes will delete any older moments\n"));
+  const std::string kept = backup::DurationText(after);
+  // Without a recording, `before` may be only the default, and the repository may be new.
+  cli.environment.err(
+      records ? absl::StrCat("slotmesh: warning: the retention falls from ",
+                             backup::DurationText(before), " to ", kept,
+                             ", and the nodes will delete any older moments\n")
+              : absl::StrCat("slotmesh: warning: if the repository has moments older than ", kept,
+                             ", the nodes will delete them\n"));
   return yes || !cli.CheckCanAsk("").ok() || cli.Confirm("Continue?");
 }
 
@@ -285,7 +290,7 @@ int StartRecording(const Invocation& cli, const BackupArguments& args) {
   absl::StatusOr<Recording::Settings> settings = RecordingSettings(cli, known, args, first.runs());
   if (!settings.ok()) return cli.Fail(settings.status());
   if (first.runs()) (*settings)["backup-target"] = first.target;
-  if (!AgreesToRetention(cli, known, *settings, args.yes || cli.dry_run))
+  if (!AgreesToRetention(cli, known, *settings, first.runs(), args.yes || cli.dry_run))
     return cli.Fail(absl::CancelledError("nothing was changed"));
   if (cli.dry_run) {
     const DryRun run{.steps = {StrCat(first.runs() ? "change the" : "start a",

@@ -125,9 +125,10 @@ int ReplaceNode(const Invocation& cli, const ReplaceNodeArguments& args) {
   if (OwnsData(old) && HealthOf(old) == NodeHealth::kFailed) {
     const std::string name = NodeName(before, old.id());
     return cli.Fail(absl::FailedPreconditionError(absl::StrCat(
-        name, " is down: a replica has to take over first (slotmesh failover --force). If none is ",
-        "left, add the new node (slotmesh add-node), then run: slotmesh remove-node ", name, " ",
-        ConsentTo(Loss::kDeadShard))));
+        name, " is down. Start it again if you can. Otherwise a replica has to take over first ",
+        "(slotmesh failover --force). If none is left, add the new node (slotmesh add-node), then "
+        "run: slotmesh remove-node ",
+        name, " ", ConsentTo(Loss::kDeadShard))));
   }
   const wire::Node* const primary = PrimaryOf(before, old.shard());
   auto joiner = ReadyJoiner(cli, *cluster, args.new_address, primary, old.id());

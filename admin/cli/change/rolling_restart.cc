@@ -59,6 +59,9 @@ class Roll {
                                     able.message()));
     }
     WarnOfInterruptedWrites(*status);
+    if (!status->migrations().empty()) {
+      environment_.warn("warning: slots are moving. A restart of either side aborts the move.");
+    }
     for (const std::string& id : RestartOrder(*status)) {
       if (options_.dry_run) {
         RETURN_IF_ERROR(HandSlotsOver(*status, *FindById(*status, id)));

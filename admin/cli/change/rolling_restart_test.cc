@@ -120,6 +120,12 @@ TEST_F(RollingRestartTest, WarnsFirstOfAShardThatNeedsAllItsCopiesForWrites) {
   EXPECT_THAT(events_, testing::Contains(HasSubstr("warning")).Times(1));
 }
 
+TEST_F(RollingRestartTest, WarnsFirstOfAMoveUnderWay) {
+  status_.add_migrations();
+  ASSERT_TRUE(RestartAll(world_, {}).ok());
+  EXPECT_THAT(events_.front(), HasSubstr("slots are moving"));
+}
+
 TEST_F(RollingRestartTest, APrimaryWithOnlyDatabasesHandsOverToo) {
   Find("b1").set_slot_count(0);
   Find("b1").set_database_count(1);

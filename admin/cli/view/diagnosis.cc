@@ -111,7 +111,7 @@ Finding BusyFinding(const std::string& address, std::string_view error) {
                   .advice = "Wait until its command ends."};
   for (const std::string_view kill : {"SCRIPT KILL", "FUNCTION KILL"}) {
     if (error.find(kill) == std::string_view::npos) continue;
-    finding.advice = "Unless it has written, it can be killed";
+    finding.advice = "Kill it. If it has written, add FORCE, which keeps its writes so far";
     finding.command = StrCat("slotmesh call ", ShellWord(address), " ", kill);
   }
   return finding;

@@ -109,7 +109,7 @@ class EventFinder {
       } else if (peer != nullptr && peer->state != gossip::State::kAlive) {
         Observe(former + " stopped answering", event);
       } else if (std::ranges::count(shard.in_sync, old->primary) > 0) {
-        event.cause = "handed over on request or at a shutdown";
+        event.cause = "handed over on request, at a shutdown or at a script's limit";
       } else {
         event.cause = "forced, or the primary was out of reach";
       }

@@ -68,7 +68,7 @@ TEST_F(FindEventsTest, TheCauseOfAFailoverIsWhatThePictureShows) {
   promoted.shards[0].in_sync = {TestNode(1), TestNode(2)};
   const std::string text = "127.0.0.1:7001 took over from 127.0.0.1:7000 ";
   EXPECT_THAT(Between(Replicated(), promoted),
-              ElementsAre(text + "(handed over on request or at a shutdown)"));
+              ElementsAre(text + "(handed over on request, at a shutdown or at a script's limit)"));
   after_.peers = {{.node = TestNode(1), .state = gossip::State::kDead}};
   EXPECT_THAT(Between(Replicated(), promoted),
               ElementsAre(text + "(127.0.0.1:7000 stopped answering)"));

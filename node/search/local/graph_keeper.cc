@@ -6,6 +6,7 @@
 
 #include "node/persist/rdb_file_reader.h"
 #include "slots/base/strings.h"
+#include "slots/whole_slots.h"
 
 namespace slotmesh::node::search {
 namespace {
@@ -117,13 +118,17 @@ void GraphKeeper::Offer() {
 
 void GraphKeeper::GiveWaitingGraphsTo(LiveIndex& index) {
   const Definition& definition = *index.updater().definition();
+  // The index of a whole database is not the number that its clients select.
+  const int number = index.updater().database();
+  const std::string database =
+      slots::IsWholeSlot(number) ? "a whole database" : StrCat("database ", number);
   GraphRestorers restorers;
   for (const FieldId field : FieldsWithGraphs(index.updater())) {
     auto graph = waiting_.extract(GraphNameOf(index.updater(), field));
     if (graph.empty()) continue;
     const std::string subject =
         StrCat("The graph of field ", ShownKey(definition.fields[field].name), " in index ",
-               ShownKey(definition.name), " of database ", index.updater().database(), " ");
+               ShownKey(definition.name), " of ", database, " ");
     restorers.try_emplace(
         field, std::move(graph.mapped()),
         [&log = log_, subject](std::string_view outcome) { log.Notice(StrCat(subject, outcome)); });
