@@ -4,7 +4,8 @@
 import threading
 import unittest
 
-from soak.account import Account, check_index
+from harness.resp import RespError
+from soak.account import Account, check_cursor, check_index, check_labels
 from soak.levels import levels_of
 from soak.loops import Loops
 
@@ -37,10 +38,42 @@ class AccountTest(unittest.TestCase):
             self.assertEqual(accepted, wanted)
 
     def test_each_key_that_lags_is_noticed(self):
-        for index, stale in enumerate(self.account.values_after(2)):
-            values = self.account.values_after(3)
+        self.account.step(replying(4), lambda: 35)  # This step closes a bucket of the rule.
+        for index, stale in enumerate(self.account.values_after(3)):
+            values = self.account.values_after(4)
             values[index] = stale
             self.assertFalse(self.accepts(values, 40), index)
+
+    def test_a_stumble_must_fail_after_the_writes_of_the_next_step(self):
+        def failing(text):
+            def call(*words):
+                raise RespError(text)
+            return call
+
+        self.account.stumble(failing("UNDONE step 4"))
+        for call in (replying(4), failing("UNDONE step 5")):
+            with self.assertRaises(AssertionError):
+                self.account.stumble(call)
+
+    def test_a_query_by_label_must_find_each_series_once_with_its_last_step(self):
+        steps = {self.account: 3, Account("b"): 0}
+        a, b = [b"series:{a}", [], [3, "3"]], [b"series:{b}", [], []]
+        check_labels(replying([b, a]), steps)
+        for reply in ([a], [a, a, b], [[b"series:{a}", [], [2, "2"]], b]):
+            with self.assertRaises(AssertionError):
+                check_labels(replying(reply), steps)
+
+    def test_a_cursor_must_have_each_row_once(self):
+        def read(*pages):
+            replies = iter([[2, *page], len(pages) - 1 - i] for i, page in enumerate(pages))
+            check_cursor(lambda *words: next(replies), {self.account: 3, Account("b"): 2}, list)
+
+        a = [b"__key", b"document:{a}", b"steps", b"3"]
+        b = [b"__key", b"document:{b}", b"steps", b"2"]
+        read([b], [a])
+        for pages in (([a], []), ([a, b], [b]), ([a], [[*b[:3], b"3"]])):
+            with self.assertRaises(AssertionError):
+                read(*pages)
 
     def test_a_search_must_find_each_match_once(self):
         steps = {self.account: 3, Account("b"): 2}

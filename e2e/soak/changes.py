@@ -1,15 +1,16 @@
-"""The moves, kills and rotations of the soak test.
+"""The moves, kills, rotations and changes of members in the soak test.
 
 One thread repeats `Moves.turn`, and another `Disturbances.turn`. So kills hit running moves.
 """
 
+import contextlib
 import os
 import random
 import secrets
 import signal
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from harness.slots import hash_slot
@@ -22,6 +23,8 @@ KILLS = ("kill_node", "kill_host")
 # These replace a primary, which may abort a move.
 _ROLE_CHANGES = (*KILLS, "restart_host", "fail_over")
 _SLOTS_PER_MOVE = 128
+# The target of a move is full, so it must evict keys of the cache.
+_CONSENT = "--yes --accept-data-loss=evictions"
 # The hosts take turns, because a node deletes a replaced library only after ten minutes of uptime.
 _VICTIM_SECONDS = 12 * 60
 
@@ -72,15 +75,19 @@ class Moves:
 
     def _move(self, name: str, words: str, planned: float) -> None:
         with self._timeline.span(name, words) as span:
-            # The target is full, so it must evict keys of the cache.
-            code, output = self._cluster.attempt(
-                f"slotmesh --profile prod {words} --yes --accept-data-loss")
+            code, output = self._cluster.attempt(f"slotmesh --profile prod {words} {_CONSENT}")
             if code != 0:
                 assert self._timeline.between(planned, time.time(), _ROLE_CHANGES), (
                     f"{words} failed without a disturbance:\n{output}")
                 self._timeline.note(output)
                 span.name = "failed_move"
                 self._cluster.await_no_moves()
+
+    @contextlib.contextmanager
+    def suspended(self) -> Iterator[None]:
+        """The cluster allows only one change of its layout at a time."""
+        with self._moving:
+            yield
 
     def migrate_keys(self) -> None:
         """Moves a slot with MIGRATE, as redis-cli does. REQUIRES: no primary changes meanwhile."""
@@ -109,11 +116,13 @@ class Disturbances:
                  await_traffic: Callable[[], None], seed: int) -> None:
         self._cluster = cluster
         self._timeline = timeline
+        self._moves = moves
         self._await_traffic = await_traffic
         self._random = random.Random(seed)
         self._kinds = {kind.__name__: kind for kind in (
             self.kill_node, self.kill_host, self.restart_host, self.fail_over, moves.migrate_keys,
             self.rotate_secret, self.rotate_password, self.renew_certificates, self.deploy_library,
+            self.rejoin_replica, self.even_out_roles, self.refuse_drain,
         )}
         self.names = tuple(self._kinds)
         self._pending: list[str] = []
@@ -156,6 +165,37 @@ class Disturbances:
         for node in self._cluster.nodes("replica"):
             if node["host"] == self._victim():
                 self._cluster.run(f"failover {node['address']} --promote --accept-data-loss")
+
+    def rejoin_replica(self) -> None:
+        """The replica deletes its copy only once its primary has confirmed the data."""
+        with self._moves.suspended():
+            replica = self._random.choice(
+                [node for node in self._cluster.nodes("replica")
+                 if node["host"] != self._cluster.survivor] or self._cluster.nodes("replica"))
+            primary = next(node for node in self._cluster.nodes("primary")
+                           if node["shard"] == replica["shard"])
+            for option in ("--dry-run", "--yes"):
+                self._cluster.run(f"remove-node {replica['address']} --role replica {option}")
+            self._await_traffic()
+            # A removed node keeps the indexes and the users, and may join only without them.
+            wait_until(lambda: self._cluster.admin(replica).call("FT.DROPINDEX", "accounts"), 20,
+                       "the removed node is a cluster of its own")
+            self._cluster.run(f"config clear --node {replica['address']} --yes")
+            self._cluster.run(f"add-node {replica['address']} --replica-of {primary['address']}")
+
+    def even_out_roles(self) -> None:
+        with self._moves.suspended():
+            self._cluster.run("rebalance --roles --yes")
+
+    def refuse_drain(self) -> None:
+        """The other primaries are full. A consent to another loss does not accept evictions."""
+        with self._moves.suspended():
+            primary = self._random.choice(self._cluster.nodes("primary"))
+            for option in ("--dry-run", "--yes"):
+                code, output = self._cluster.attempt(
+                    f"slotmesh --profile prod drain {primary['address']} {option} "
+                    "--accept-data-loss=stranded-keys")
+                assert code == 1 and "evictions" in output, f"drain exits with {code}:\n{output}"
 
     def rotate_secret(self) -> None:
         self._cluster.run("secret rotate")

@@ -9,12 +9,16 @@ from typing import Any
 from harness.machines import Endpoint
 from harness.resp import Connection, RespError
 from harness.waits import PATIENCE
-from soak.account import Call
+from soak.account import UNDONE, Call
 
 # The errors of a failover or a move. Any other error fails the test.
 _TEMPORARY = {"CLUSTERDOWN", "LOADING", "MASTERDOWN", "NOREPLICAS", "TRYAGAIN"}
 _SECONDS = 20 * PATIENCE
 _RETRY_SECONDS = 0.05
+
+
+class StartOver(Exception):
+    """The request of a sequence that must stay on one node has met a failover or a move."""
 
 
 class Client:
@@ -36,7 +40,11 @@ class Client:
         """Sends commands to the node that has last served this hash tag."""
         return functools.partial(self._call, tag)
 
-    def _call(self, tag: str, *words: object) -> Any:
+    def pin(self, tag: str) -> Call:
+        """Like route(), but raises StartOver instead of repeating a request."""
+        return functools.partial(self._call, tag, repeats=False)
+
+    def _call(self, tag: str, *words: object, repeats: bool = True) -> Any:
         deadline = time.monotonic() + _SECONDS
         importer = ""
         while True:
@@ -45,7 +53,12 @@ class Client:
                 return self._send(address, asking, words)
             except (RespError, OSError) as error:
                 cause = error.code if isinstance(error, RespError) else "closed"
-                expected = cause in {"MOVED", "ASK", "closed", *_TEMPORARY}
+                if cause == UNDONE:
+                    raise
+                # On the single port, a cursor ends when its database moves.
+                if not repeats and "Cursor not found" in str(error):
+                    cause = "cursor lost"
+                expected = cause in {"MOVED", "ASK", "closed", "cursor lost", *_TEMPORARY}
                 if not expected or time.monotonic() > deadline:
                     raise AssertionError(f"{address} fails {words[:2]}: {error}") from error
                 self.retries[cause] += 1
@@ -56,6 +69,8 @@ class Client:
                 else:
                     del self._routes[tag]
                     time.sleep(_RETRY_SECONDS)
+                if not repeats:
+                    raise StartOver from error
 
     def _send(self, address: str, asking: bool, words: tuple[object, ...]) -> Any:
         if address not in self._connections:

@@ -3,6 +3,7 @@
 import contextlib
 import itertools
 import os
+import secrets
 from pathlib import Path
 from typing import Any
 
@@ -16,11 +17,14 @@ from soak.account import LIBRARY
 MODULE = os.path.join(ROOT, "bazel-bin/modules/examples/word_list.so")
 # The whole databases.
 BANK_DATABASE, CACHE_DATABASE = 0, 1
+LIMITED_USER = "flood"
+LIMITED_RATE = 40  # Requests a second.
 _NODES_PER_HOST = 2
 _DIRECTIVES = f"""
 loadmodule {MODULE}
 maxmemory 64mb
 maxmemory-policy volatile-lru
+script-max-memory 32mb
 repl-backlog-size 4mb
 auto-aof-rewrite-min-size 8mb
 backup-upload-interval 2000
@@ -42,6 +46,10 @@ class Deployment(Machines):
         self.run(f"functions load {LIBRARY}")
         self.run(f"database create {BANK_DATABASE}")
         self.run(f"database create {CACHE_DATABASE} --maxmemory 4mb --maxmemory-policy allkeys-lru")
+        password = self.keys / f"{LIMITED_USER}.password"
+        password.write_text(secrets.token_hex())
+        self.run(f"users set {LIMITED_USER} on '~*' +@all -@admin --new-password-file {password}")
+        self.run(f"users limit {LIMITED_USER} --requests {LIMITED_RATE} --cpu 10% --connections 8")
 
     def run(self, words: str) -> str:
         return self.shell(f"slotmesh --profile prod {words}")
@@ -69,7 +77,8 @@ class Deployment(Machines):
         """Waits until all nodes run and have their data, so that the cluster can spare a host."""
         for host in self.hosts:
             assert len(self.pids(host)) == _NODES_PER_HOST, f"a node of {host} has ended"
-        self.await_findings("slots-moving", "slots-uneven", "primaries-uneven")
+        # A replica that is killed and added again within a minute does repeat its full syncs.
+        self.await_findings("slots-moving", "slots-uneven", "primaries-uneven", "full-syncs-repeat")
 
     def reconnect_bus(self) -> None:
         """Frees gRPC's read buffers, of which a connection keeps megabytes after a slot move."""

@@ -11,7 +11,7 @@ from harness.resp import Connection
 from harness.settings import Settings
 from harness.single_port import SinglePortCluster
 from harness.waits import wait_until
-from soak.account import check_index
+from soak.account import check_index, check_labels
 from soak.changes import KILLS
 from soak.deployment import MODULE, Deployment
 from soak.timeline import Timeline
@@ -70,3 +70,4 @@ class Restores:
         last = moment + 0.001  # Marks have whole milliseconds.
         steps = {one: one.check(connection.call, first, last) for one in bank.accounts}
         check_index(connection.call, steps, steps[self._random.choice(bank.accounts)])
+        check_labels(connection.call, steps)

@@ -15,12 +15,12 @@ from harness.suite import E2eTest, slotmesh_only
 from harness.waits import retry_unless, wait_until
 from soak.changes import Disturbances, Moves
 from soak.client import Client
-from soak.deployment import BANK_DATABASE, CACHE_DATABASE, Deployment
+from soak.deployment import BANK_DATABASE, CACHE_DATABASE, LIMITED_USER, Deployment
 from soak.levels import levels_of
 from soak.loops import Loops
 from soak.restores import BASE_SECONDS, KEEP_SECONDS, Restores
 from soak.timeline import Timeline
-from soak.traffic import Bank, Cache
+from soak.traffic import Bank, Cache, Flood
 
 MINUTES = float(os.environ.get("SLOTMESH_SOAK_MINUTES") or rounds(10, nightly=60))
 SEED = int(os.environ.get("SLOTMESH_SEED") or 1)
@@ -48,7 +48,8 @@ class SoakTest(E2eTest):
         self.banks = (Bank(Client(ordinary), 40, SEED),
                       Bank(Client(single, BANK_DATABASE), 12, SEED))
         self.caches = (Cache(Client(ordinary)), Cache(Client(single, CACHE_DATABASE)))
-        self.applications = self.banks + self.caches
+        self.flood = Flood(Client(cluster.endpoints(user=LIMITED_USER)))
+        self.applications = (*self.banks, *self.caches, self.flood)
         wait_until(self.fill_memory, 60, "each primary evicts")
 
     def fill_memory(self):
@@ -71,10 +72,8 @@ class SoakTest(E2eTest):
         moves = Moves(self.cluster, self.timeline, self.banks[0].accounts, SEED)
         disturbances = Disturbances(self.cluster, self.timeline, moves, self.await_traffic, SEED)
         with Loops(self.failed) as traffic, Loops(self.failed) as operators:
-            for bank in self.banks:
-                traffic.repeat(bank.turn, 0.2)
-            for cache in self.caches:
-                traffic.repeat(cache.turn, 0.2)
+            for application in self.applications:
+                traffic.repeat(application.turn, 0.2)
             operators.repeat(moves.turn, 7)
             operators.repeat(disturbances.turn, 17)
             operators.repeat(restores.turn, 50)
@@ -90,7 +89,9 @@ class SoakTest(E2eTest):
                 bank.check(account)
         steps = sum(account.steps for bank in self.banks for account in bank.accounts)
         retries = sum((one.client.retries for one in self.applications), collections.Counter())
-        print(f"{steps} synced steps; retries: {dict(retries)}")
+        cursors = [bank.cursors for bank in self.banks]
+        print(f"{steps} synced steps, {sum(cursors)} cursors; retries: {dict(retries)}")
+        self.assertNotIn(0, cursors)
 
     def check_levels(self):
         warm = self.samples[0][0] + WARM_UP_SECONDS
