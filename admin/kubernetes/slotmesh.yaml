@@ -230,7 +230,7 @@ spec:
       initContainers:
         # Writes to the data volume, because `kubectl drain` refuses a pod that has an emptyDir.
         - name: zone
-          image: localhost/slotmesh:0.2.1
+          image: localhost/slotmesh:0.3.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -252,7 +252,7 @@ spec:
             - {name: data, mountPath: /data}
       containers:
         - name: slotmesh
-          image: localhost/slotmesh:0.2.1
+          image: localhost/slotmesh:0.3.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

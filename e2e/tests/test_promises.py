@@ -15,12 +15,12 @@ import unittest
 from harness.backups import BackupTest
 from harness.cluster import Cluster
 from harness.node import Node
-from harness.process import attempt, json_in
+from harness.process import attempt, json_in, run
 from harness.settings import ROOT
 from harness.slots import hash_slot
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 from harness.waits import wait_until
-from promises import backups, shared, stored, surface, whole
+from promises import backups, shared, stored, surface, versions, whole
 
 Contents = dict[str, typing.Any]
 EXIT_NOT_LET_IN = 4
@@ -34,6 +34,30 @@ def contents_of(release: str) -> Contents:
 RELEASES = sorted(os.listdir(stored.CLUSTERS))
 WITH_DATABASES = [release for release in RELEASES if whole.DATABASES in contents_of(release)]
 WITH_SHARED = [release for release in RELEASES if shared.ENTRY in contents_of(release)]
+
+
+@slotmesh_only("its own promises")
+class VersionTest(E2eTest):
+    def test_a_released_version_is_reported_only_by_its_own_programs(self):
+        version = versions.reported_by(self.settings.node_binary)
+        self.assertEqual(versions.conflict(version, versions.released()), "")
+
+    def test_a_changed_source_conflicts_with_a_release_but_a_changed_page_does_not(self):
+        checkout = pathlib.Path(self.path("checkout"))
+        run(["git", "init", "-q", checkout])
+
+        def digest_after_writing(name, text):
+            (checkout / name).parent.mkdir(exist_ok=True)
+            (checkout / name).write_text(text)
+            return versions.digest_of_sources(str(checkout))
+
+        releases = {"1.0.0": digest_after_writing("node/main.cc", "old")}
+        for name in ("README.md", "docs/chart.svg", "e2e/releases.txt"):
+            digest = digest_after_writing(name, "new")
+            self.assertEqual(versions.conflict("1.0.0", releases, lambda d=digest: d), "", name)
+        digest = digest_after_writing("node/main.cc", "new")
+        self.assertIn("other sources", versions.conflict("1.0.0", releases, lambda: digest))
+        self.assertEqual(versions.conflict("1.0.1", releases, lambda: digest), "")
 
 
 @slotmesh_only("its own promises")

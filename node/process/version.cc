@@ -5,7 +5,7 @@ namespace {
 
 // The version is stored once, behind the marker of what(1). `strings` finds it in a program or a
 // core file, and the test of mixed versions changes it in a copy of the program.
-constexpr std::string_view kStamp = "@(#)slotmesh 0.2.1";
+constexpr std::string_view kStamp = "@(#)slotmesh 0.3.0";
 
 // ./package overwrites the zeros in its copies of the programs, so a commit causes no rebuild. They
 // become the commit's id, and 1 if the checkout had changes.

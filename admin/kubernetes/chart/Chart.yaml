@@ -2,5 +2,5 @@ apiVersion: v2
 name: slotmesh
 description: A slotmesh cluster that forms, heals and scales by itself
 type: application
-version: 0.2.1
-appVersion: 0.2.1
+version: 0.3.0
+appVersion: 0.3.0
