@@ -16,7 +16,7 @@ from typing import Any
 from harness.slots import hash_slot
 from harness.waits import PATIENCE, wait_until
 from soak.account import LIBRARY, Account
-from soak.deployment import BANK_DATABASE, CACHE_DATABASE, Deployment
+from soak.deployment import BANK_DATABASE, CACHE_DATABASE, SINGLE_PORT_OFFSET, Deployment
 from soak.timeline import Timeline
 
 KILLS = ("kill_node", "kill_host")
@@ -167,21 +167,23 @@ class Disturbances:
                 self._cluster.run(f"failover {node['address']} --promote --accept-data-loss")
 
     def rejoin_replica(self) -> None:
-        """The replica deletes its copy only once its primary has confirmed the data."""
         with self._moves.suspended():
-            replica = self._random.choice(
-                [node for node in self._cluster.nodes("replica")
-                 if node["host"] != self._cluster.survivor] or self._cluster.nodes("replica"))
+            replica = self._random.choice([node for node in self._cluster.nodes("replica")
+                                           if node["host"] in self._cluster.mortals])
             primary = next(node for node in self._cluster.nodes("primary")
                            if node["shard"] == replica["shard"])
             for option in ("--dry-run", "--yes"):
                 self._cluster.run(f"remove-node {replica['address']} --role replica {option}")
+            wait_until(lambda: self._cluster.admin(replica).call("DBSIZE") == 0, 20,
+                       "the primary has confirmed its data, and the replica has deleted its copy")
+            self._await_traffic()
+            self._cluster.removed.update(f"{replica['host']}:{replica['tls_port'] + offset}"
+                                         for offset in (0, SINGLE_PORT_OFFSET))
             self._await_traffic()
             # A removed node keeps the indexes and the users, and may join only without them.
-            wait_until(lambda: self._cluster.admin(replica).call("FT.DROPINDEX", "accounts"), 20,
-                       "the removed node is a cluster of its own")
-            self._cluster.run(f"config clear --node {replica['address']} --yes")
+            self._cluster.restart_empty(replica)
             self._cluster.run(f"add-node {replica['address']} --replica-of {primary['address']}")
+            self._cluster.removed.clear()
 
     def even_out_roles(self) -> None:
         with self._moves.suspended():

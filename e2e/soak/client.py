@@ -4,6 +4,7 @@ import collections
 import functools
 import itertools
 import time
+from collections.abc import Container
 from typing import Any
 
 from harness.machines import Endpoint
@@ -24,7 +25,10 @@ class StartOver(Exception):
 class Client:
     """Belongs to one thread. Its requests must be idempotent."""
 
-    def __init__(self, endpoints: list[Endpoint], database: int = 0) -> None:
+    def __init__(self, endpoints: list[Endpoint], removed: Container[str],
+                 database: int = 0) -> None:
+        """It avoids the addresses in `removed`, as a client does that follows the topology."""
+        self._removed = removed
         self.retries: collections.Counter[str] = collections.Counter()  # By their cause.
         self._endpoints = {endpoint.address: endpoint for endpoint in endpoints}
         self._database = database
@@ -73,6 +77,8 @@ class Client:
                     raise StartOver from error
 
     def _send(self, address: str, asking: bool, words: tuple[object, ...]) -> Any:
+        if address in self._removed:
+            raise ConnectionError("the node is no member")
         if address not in self._connections:
             connection = self._endpoints[address].connect(_SECONDS)
             connection.call("SELECT", self._database)

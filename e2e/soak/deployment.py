@@ -4,6 +4,8 @@ import contextlib
 import itertools
 import os
 import secrets
+import shutil
+import signal
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +19,7 @@ from soak.account import LIBRARY
 MODULE = os.path.join(ROOT, "bazel-bin/modules/examples/word_list.so")
 # The whole databases.
 BANK_DATABASE, CACHE_DATABASE = 0, 1
+SINGLE_PORT_OFFSET = 20000
 LIMITED_USER = "flood"
 LIMITED_RATE = 40  # Requests a second.
 _NODES_PER_HOST = 2
@@ -40,6 +43,7 @@ class Deployment(Machines):
         # A restart would hide a leak, so one host's nodes run from the start to the end.
         self.survivor, *self.mortals = self.hosts
         self.repository = self.folder / "repository"
+        self.removed: set[str] = set()  # The client addresses of a node that is no member.
 
     def start(self) -> None:
         self.form(_NODES_PER_HOST)
@@ -72,6 +76,14 @@ class Deployment(Machines):
 
     def admin(self, node: dict[str, Any]) -> Endpoint:
         return self.endpoint(node["host"], node["tls_port"], "admin")
+
+    def restart_empty(self, node: dict[str, Any]) -> None:
+        folder = self.folder / node["host"] / str(node["tls_port"])
+        pid = int((folder / "node.pid").read_text())
+        os.kill(pid, signal.SIGKILL)
+        wait_until(lambda: pid not in self.pids(node["host"]), 10, "the node has ended")
+        shutil.rmtree(folder)
+        self.machine(node["host"], "up")
 
     def await_health(self) -> None:
         """Waits until all nodes run and have their data, so that the cluster can spare a host."""

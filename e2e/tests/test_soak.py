@@ -15,7 +15,13 @@ from harness.suite import E2eTest, slotmesh_only
 from harness.waits import retry_unless, wait_until
 from soak.changes import Disturbances, Moves
 from soak.client import Client
-from soak.deployment import BANK_DATABASE, CACHE_DATABASE, LIMITED_USER, Deployment
+from soak.deployment import (
+    BANK_DATABASE,
+    CACHE_DATABASE,
+    LIMITED_USER,
+    SINGLE_PORT_OFFSET,
+    Deployment,
+)
 from soak.levels import levels_of
 from soak.loops import Loops
 from soak.restores import BASE_SECONDS, KEEP_SECONDS, Restores
@@ -44,11 +50,13 @@ class SoakTest(E2eTest):
         self.timeline = Timeline(cluster.folder / "timeline")
         self.failed = threading.Event()
         self.samples = []
-        ordinary, single = cluster.endpoints(), cluster.endpoints(27000)
-        self.banks = (Bank(Client(ordinary), 40, SEED),
-                      Bank(Client(single, BANK_DATABASE), 12, SEED))
-        self.caches = (Cache(Client(ordinary)), Cache(Client(single, CACHE_DATABASE)))
-        self.flood = Flood(Client(cluster.endpoints(user=LIMITED_USER)))
+        ordinary, single = cluster.endpoints(), cluster.endpoints(7000 + SINGLE_PORT_OFFSET)
+        removed = cluster.removed
+        self.banks = (Bank(Client(ordinary, removed), 40, SEED),
+                      Bank(Client(single, removed, BANK_DATABASE), 12, SEED))
+        self.caches = (Cache(Client(ordinary, removed)),
+                       Cache(Client(single, removed, CACHE_DATABASE)))
+        self.flood = Flood(Client(cluster.endpoints(user=LIMITED_USER), removed))
         self.applications = (*self.banks, *self.caches, self.flood)
         wait_until(self.fill_memory, 60, "each primary evicts")
 
