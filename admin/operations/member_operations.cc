@@ -235,7 +235,7 @@ absl::Status PrepareFailover(ClusterControl& control, const OperationEnvironment
 
 absl::Status RequestFailover(ClusterControl& control, const OperationEnvironment& environment,
                              bool force) {
-  environment.Report(Phase::kFailover, force ? "taking over" : "asking the primary to make way");
+  environment.Report(Phase::kFailover, force ? "taking over" : "asking the primary to step down");
   if (!force) return control.Failover(false, false, kStepTimeout);
   // Without the primary's consent, the ledger first waits for the end of its lease.
   const absl::Duration lease = control.OwnFailoverState().value_or(FailoverState()).node_timeout;

@@ -258,7 +258,7 @@ Subcommand FailoverCommand() {
                    {"Move all primaries to the second site", "failover --to-zone b1,b2,b3"}},
       .options = {{.name = "member",
                    .value = &args->member,
-                   .help = "The replica, or the primary that makes way",
+                   .help = "The replica, or the primary that steps down",
                    .completes = Completes::kMember},
                   {.name = "--to-zone",
                    .value = &args->zones,
