@@ -27,8 +27,8 @@ class FakeTarget final : public RestoreTarget, private AdminClient {
   Kind kind = Kind::kCluster;
   TestView cluster{/*replicas=*/true};
   std::vector<slots::WholeDatabase> databases;
-  std::vector<std::string>
-      database_nodes;                 // Of the created ones. Named after their first database.
+  // The node of each created database. A node is named after its first database.
+  std::vector<std::string> database_nodes;
   std::map<std::string, Texts> keys;  // By database.
   int64_t last_deadline_ms = 0;       // Of the last written key.
   LibraryTexts libraries;
