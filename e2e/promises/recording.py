@@ -19,7 +19,7 @@ from harness.settings import Settings
 from harness.slots import hash_slot
 from harness.waits import wait_until
 
-from promises import shared, stored, whole
+from promises import graph, shared, stored, whole
 
 Examples = dict[str, list[list[str]]]
 
@@ -38,6 +38,11 @@ _SHARED_CHANGES = (
     ("users", "set", "disabled", "off", ">word", "+@all"),
     ("users", "set", "deleted", "on", ">word", "+@all"),
     ("users", "delete", "deleted"),
+    ("users", "set", "--role", "writers", "~other", "+set"),
+    ("users", "set", "member", "on", ">word", "~app:*", "+get", "role=writers"),
+    ("users", "set", "--role", "deleted", "~*", "+@all"),
+    ("users", "delete", "--role", "deleted"),
+    ("users", "limit", "app", "--cpu", "90%", "--connections", "200"),
     ("config", "set", "timeout", "777", "maxmemory-policy", "volatile-lru", "slowlog-max-len", "7"),
     ("config", "reset", "slowlog-max-len"),
     ("secret", "rotate"),
@@ -77,6 +82,9 @@ _SMALL: Examples = {
     "top items": [["TOPK.RESERVE", "2"], ["TOPK.ADD", "a", "b", "a"]],
     "t-digest": [["TDIGEST.CREATE"], ["TDIGEST.ADD", "1", "2", "7"]],
     "time series": [["TS.ADD", "1", "0.5", "LABELS", "room", "hall"], ["TS.ADD", "20", "7"]],
+    "{ts} sums": [["TS.CREATE"]],
+    "{ts} source": [["TS.CREATE"], ["TS.CREATERULE", "{ts} sums", "AGGREGATION", "sum", "10"],
+                        ["TS.ADD", "1", "2"], ["TS.ADD", "2", "3"], ["TS.ADD", "11", "4"]],
 }
 _NUMBERS = [str(i) for i in range(3 * stored.SMALL_MAX)]
 _LARGE: Examples = {
@@ -148,6 +156,7 @@ def _fill_base(cluster: Cluster) -> None:
         connection.call("FT.CREATE", "own", "PREFIX", 1, "in ", "SCHEMA", "increment of", "TAG")
     first.call("FT.CREATE", "stored", "SCHEMA", "field", "TEXT", "n", "NUMERIC", "SORTABLE")
     first.call("FT.ALIASADD", "alias", "stored")
+    graph.fill(first)
 
 
 def _fill_increment(cluster: Cluster) -> None:
@@ -256,6 +265,7 @@ def _fill(cluster: Cluster, folder: str) -> dict[str, typing.Any]:
         **stored.contents(cluster.nodes),
         whole.DATABASES: databases,
         whole.INDEXES: indexes,
+        graph.ENTRY: graph.COUNT,
         shared.ENTRY: {
             "config": shared.config(first),
             "events": shared.events(cluster),

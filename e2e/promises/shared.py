@@ -19,10 +19,11 @@ from promises import whole
 ENTRY = "shared"
 TENANT = whole.Name(0, "shop")  # The database of an isolated user.
 # Each is a user and a password. The cluster refuses some of them.
-_LOGINS = ("app first", "app second", "app revoked", "reader word", "disabled word", "deleted word")
+_LOGINS = ("app first", "app second", "app revoked", "reader word", "disabled word", "deleted word",
+           "member word")
 _REQUESTS = ("GET app:1", "SET app:1 x", "GET other", "SET other x", "DEL cache:1", "FLUSHALL",
              "PUBLISH news x", "PUBLISH other x", "CONFIG GET port", "CONFIG SET timeout 0")
-_SETTINGS = ("timeout", "maxmemory-policy", "slowlog-max-len")
+_SETTINGS = ("timeout", "maxmemory-policy", "slowlog-max-len", "user-limits")
 
 
 def _rights(node: Node, user: str, password: str) -> list[str] | str:
@@ -50,10 +51,11 @@ def _search_indexes(node: Node) -> dict[str, typing.Any]:
 
 
 def config(node: Node) -> dict[str, typing.Any]:
-    """Logins with their rights, settings, namespaces and indexes. Call whole.prepare() first."""
+    """Logins with their rights, settings, roles, namespaces and indexes. Needs whole.prepare()."""
     return {
         **{f"login {login}": _rights(node, *login.split()) for login in _LOGINS},
         **{f"setting {name}": node.call("CONFIG", "GET", name)[1].decode() for name in _SETTINGS},
+        "roles": sorted(name.decode() for name in node.call("ACL", "ROLES")),
         **{f"libraries in {name}": _libraries(node, name) for name in (whole.Name(0), TENANT)},
         **_search_indexes(node),
     }

@@ -5,7 +5,7 @@ in the files, so the nodes have ports of their own (harness.ports.FIXED). A stor
 folder with the folders of its nodes, and `contents.json`. That file holds the result of contents().
 If the release has whole databases, it also holds the entries that promises/whole.py describes.
 If it has shared users, the file has the entry of promises/shared.py, and the folder has two backups
-of the same data.
+of the same data. If it stores HNSW graphs, the file has the entry of promises/graph.py.
 """
 
 import os
@@ -46,7 +46,7 @@ _READS = {
     "CMSk-TYPE": ["CMS.INFO *", "CMS.QUERY * a b"],
     "TopK-TYPE": ["TOPK.LIST * WITHCOUNT"],
     "TDIS-TYPE": ["TDIGEST.BYRANK * 0 1 2"],
-    "TSDB-TYPE": ["TS.RANGE * - +"],
+    "TSDB-TYPE": ["TS.RANGE * - +", "TS.GET * LATEST"],  # LATEST shows a rule's open bucket.
 }
 # Times that pass, and how a value lies in memory.
 _PASSING = ("idle", "inactive", "radix-tree-keys", "radix-tree-nodes")

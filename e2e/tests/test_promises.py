@@ -20,7 +20,7 @@ from harness.settings import ROOT
 from harness.slots import hash_slot
 from harness.suite import E2eTest, cases, expand_cases, slotmesh_only
 from harness.waits import wait_until
-from promises import backups, shared, stored, surface, versions, whole
+from promises import backups, graph, shared, stored, surface, versions, whole
 
 Contents = dict[str, typing.Any]
 EXIT_NOT_LET_IN = 4
@@ -34,6 +34,7 @@ def contents_of(release: str) -> Contents:
 RELEASES = sorted(os.listdir(stored.CLUSTERS))
 WITH_DATABASES = [release for release in RELEASES if whole.DATABASES in contents_of(release)]
 WITH_SHARED = [release for release in RELEASES if shared.ENTRY in contents_of(release)]
+WITH_GRAPH = [release for release in RELEASES if graph.ENTRY in contents_of(release)]
 
 
 @slotmesh_only("its own promises")
@@ -130,6 +131,7 @@ class StoredClusterTest(E2eTest):
         databases = expected.pop(whole.DATABASES, None)
         expected.pop(whole.INDEXES, None)
         expected.pop(shared.ENTRY, None)
+        expected.pop(graph.ENTRY, None)
         self.assert_none(stored.lost(expected, stored.contents(cluster.nodes)))
         if databases is None:
             return
@@ -152,6 +154,20 @@ class StoredClusterTest(E2eTest):
             self.assertEqual(attempt(*words)[0], EXIT_NOT_LET_IN)
             self.assertEqual(attempt(*words, "--secret-file", secret)[0], 0)
         self.assertEqual(set(expected["events"]) - set(shared.events(cluster)), set())
+
+    def assert_has_the_graph(self, release: str, node: Node) -> None:
+        self.assertEqual(graph.restored_vectors(node), [contents_of(release)[graph.ENTRY]])
+        self.assertEqual(graph.missed_vectors(node), [])
+
+    @cases(*WITH_GRAPH)
+    def test_the_append_only_folder_keeps_the_graph(self, release: str) -> None:
+        self.assert_has_the_graph(release, self.open_cluster(release).nodes[0])
+
+    @cases(*WITH_GRAPH)
+    def test_the_rdb_file_keeps_the_graph(self, release: str) -> None:
+        port = min(contents_of(release)["keys"])
+        node = self.load(release, port, "dump.rdb", {"databases": whole.ALL_INDEXES})
+        self.assert_has_the_graph(release, node)
 
     @cases(*WITH_SHARED)
     def test_the_continuous_backup_resumes(self, release: str) -> None:
