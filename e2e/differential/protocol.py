@@ -1,5 +1,6 @@
 """Requests that no client library would send: what each server says to them, and when it closes."""
 
+import re
 import socket
 
 # Pieces of requests. Any of them may come where another is expected.
@@ -12,6 +13,8 @@ _PIECES = [
     b"*2\r\n$4\r\nECHO\r\n$3\r\nabc\r\n", b"*2\r\n$4\r\nECHO\r\n$3\r\nabcd\r\n",
     b"*1\r\n$4\r\nPOST\r\n", b"*1\r\n$5\r\nHost:\r\n", b"ECHO x" * 3 + b"\r\n",
 ]
+_HTTP = re.compile(rb"post|host:", re.IGNORECASE)
+_ATTEMPTS = 5
 
 
 def request(chance):
@@ -32,3 +35,17 @@ def answer(node, data):
                 received += more
         except ConnectionError:  # Which one depends on what was still unread.
             return received
+
+
+def answers(pair, data):
+    """The peer's answer and slotmesh's.
+
+    A line of HTTP closes the connection and drops its unsent replies. On a busy machine, the
+    pipeline's time slice may end before that line, which sends them. Only a fault repeats.
+    """
+    for _ in range(_ATTEMPTS):
+        theirs, ours = (answer(node, data) for node in pair.nodes)
+        if theirs == ours or not _HTTP.search(data):
+            break
+        pair.clean()
+    return theirs, ours

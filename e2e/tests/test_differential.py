@@ -156,7 +156,7 @@ class DifferentialTest(E2eTest):
         differences = []
         for _ in range(REQUESTS):
             request = protocol.request(chance)
-            theirs, ours = (protocol.answer(node, request) for node in self.pair.nodes)
+            theirs, ours = protocol.answers(self.pair, request)
             if theirs == ours:
                 continue
             if not self.exceptions.same(Call([b"REQUEST", request]), theirs, ours):

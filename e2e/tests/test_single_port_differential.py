@@ -3,6 +3,7 @@
 For the types that Valkey lacks, a standalone slotmesh node takes its place.
 """
 
+import re
 import threading
 import types
 
@@ -70,6 +71,12 @@ class WithinOneDatabase:
         words = {word.upper() for word in command}
         outside = words & {b"DB", b"MOVE", b"SWAPDB", b"SELECT", b"OBJECT", b"DEBUG", b"MEMORY"}
         return bool(outside) or self._exceptions.skips(command)
+
+    def same(self, call, theirs, ours):
+        """A moved time series lacks the spare capacity that its buffers had."""
+        theirs, ours = (re.sub(rb"(?<=\+memoryUsage\r\n):[1-9]\d*", b":1", reply)
+                        for reply in (theirs, ours))
+        return self._exceptions.same(call, theirs, ours)
 
 
 class RelayedPairTest(SinglePortTest):
