@@ -161,6 +161,7 @@ class FunctionTest(ClusterTest):
     def test_busy_script_is_killed_and_others_hear_of_it(self):
         node = self.cluster.nodes[1]
         node.call("CONFIG", "SET", "busy-reply-threshold", 50)
+        self.addCleanup(node.call, "CONFIG", "SET", "busy-reply-threshold", 5000)
         outcome = []
 
         def run():
