@@ -56,6 +56,7 @@ class ClusterDifferentialTest(E2eTest):
             return list(pool.map(lambda site: action(site, *arguments), cls.sites))
 
     def test_the_generated_arguments_are_valid(self):
+        self.sites[0].reset()  # Another test may have just ended a partition.
         node = self.sites[0].primary
         self.addCleanup(lambda: [node.call("FT.DROPINDEX", one) for one in node.call("FT._LIST")])
         for index in table.INDEXES:
