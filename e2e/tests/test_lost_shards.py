@@ -221,10 +221,15 @@ class EmptyRestartTest(ShardsTest):
         with self.assertRaisesRegex(RespError, "^CLUSTERDOWN"):
             primary.call("GET", self.key(primary))
 
+    def remove_dead(self, replica):
+        """Until the replica is marked as failed, its removal needs consent to a loss."""
+        wait_until(lambda: self.row(replica)["health"] == "failed", SECONDS, "it has failed")
+        self.slotmesh("remove-node", replica.address)
+
     def test_a_primary_serves_once_its_dead_replica_is_removed(self):
         primary, replica = self.shard()
         self.restart_without(primary, replica)
-        self.slotmesh("remove-node", replica.address)
+        self.remove_dead(replica)
         self.write(primary, self.key(primary))
         self.assert_healthy(1)
 
@@ -306,5 +311,5 @@ class EmptyRestartTest(ShardsTest):
         primary.kill()
         primary.start()
         self.await_log(primary, "waits for a replica that was in sync")
-        self.slotmesh("remove-node", replica.address)
+        self.remove_dead(replica)
         self.assert_healthy(KEYS)
