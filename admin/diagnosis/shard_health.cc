@@ -110,12 +110,13 @@ std::string ObstacleToCopy(const ClusterView& view, const slots::NodeId& replica
 }
 
 std::string DescribeKeys(const ClusterView& view, const slots::ShardInfo& shard) {
-  std::optional<uint64_t> keys;
+  uint64_t keys = 0;
   for (const NodeState& state : view.nodes) {
     if (!state.report.has_value() || view.map->ShardOf(state.id) != &shard) continue;
-    keys = std::max(keys.value_or(0), state.report->keys);
+    keys = std::max(keys, state.report->keys);
   }
-  return keys.has_value() ? Counted(*keys, "key") : "an unknown number of keys";
+  // Writes may have followed the last report, and "0 keys" would promise that nothing is lost.
+  return keys > 0 ? Counted(keys, "key") : "an unknown number of keys";
 }
 
 }  // namespace slotmesh::admin

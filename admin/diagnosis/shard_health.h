@@ -39,6 +39,7 @@ bool HasShardData(const ClusterView& view, const slots::NodeId& member);
 // Why a new replica receives no data. Empty if nothing is known to be wrong.
 std::string ObstacleToCopy(const ClusterView& view, const slots::NodeId& replica);
 // The highest number of keys that a member of the shard has last reported, as in "1000 keys".
+// Zero counts as unknown.
 std::string DescribeKeys(const ClusterView& view, const slots::ShardInfo& shard);
 
 }  // namespace slotmesh::admin
