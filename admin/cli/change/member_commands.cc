@@ -359,7 +359,7 @@ int RollingRestart(const Invocation& cli, const RollingRestartArguments& args) {
   };
   environment.warn = [&](const std::string& line) {
     if (cli.dry_run) return run.notes.push_back(line);
-    cli.environment.err(StrCat("slotmesh: ", line, "\n"));
+    cli.environment.err(absl::StrCat("slotmesh: ", line, "\n"));
   };
   const absl::Time start = cli.environment.now();
   const auto restarted =
