@@ -7,9 +7,11 @@ clusters, so a seed repeats its events, but neither the layout nor the timing.
     SLOTMESH_IMPORT_SEEDS=1-200 e2e/run --filter test_import_search
 """
 
+import math
 import os
 import random
 import signal
+import time
 from collections.abc import Callable, Sequence
 
 from benchmark.contenders import formed
@@ -27,6 +29,9 @@ from harness.waits import retry_unless, wait_until
 from tests.test_export import YEAR_2100_MS
 
 TAGS = "abcd"
+# Just after a crash, a Valkey primary may not know its replica, and ignore its CLUSTER FAILOVER.
+# The replica gives up after five seconds.
+VALKEY_RETRY_SECONDS = 6
 # K is the key, M one of a few members, N a number that rises, and T a deadline.
 WRITES = {
     "string": ("SET K N", "APPEND K M", "SET K N PXAT T"),
@@ -142,7 +147,18 @@ class Side:
 
     def fail_over(self, tag: str, meanwhile: Callable[[], None]) -> None:
         replica = self.cluster.replica_of(self.owner(tag))
-        wait_until(lambda: replica.call("CLUSTER", "FAILOVER"), COPY_SECONDS, "it hands over")
+        ask_at = 0.0
+
+        def promoted() -> bool:
+            nonlocal ask_at
+            if replica.info("replication")["role"] == "master":
+                return True
+            if time.monotonic() >= ask_at:
+                replica.call("CLUSTER", "FAILOVER")
+                ask_at = time.monotonic() + (VALKEY_RETRY_SECONDS if self.is_valkey else math.inf)
+            return False
+
+        wait_until(promoted, COPY_SECONDS, "the replica has taken over")
         self.settle(lambda: self.owner(tag) is replica)
         meanwhile()
 
