@@ -20,15 +20,19 @@ class Cost:
 UNKNOWN = Cost(wall=60, cpu=30)
 # Wall minutes of the classes whose random cases make them much longer with --nightly.
 NIGHTLY_MINUTES = {
-    "test_fault_search.SeededEvenTest": 60,
-    "test_fault_search.SeededOddTest": 60,
+    "test_fault_search.SeededEvenTest": 100,
+    "test_fault_search.SeededOddTest": 100,
+    "test_faults.NetworkFaultTest": 70,
+    "test_faults.ProcessFaultTest": 60,
     "test_import_search.ImportSearchTest": 40,
     "test_differential.DifferentialTest": 30,
     "test_single_port_differential.MovingDifferentialTest": 30,
+    **{f"test_operator_search.Seeded{part}Test": 30 for part in range(4)},
     "test_applications.ApplicationTest": 25,
     "test_single_port_differential.SinglePortDifferentialTest": 20,
     "test_journal_search.SeededDatabasesTest": 15,
     "test_journal_search.SeededSlotsTest": 15,
+    "test_kill.KillTest": 10,
 }
 
 
