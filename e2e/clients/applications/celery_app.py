@@ -2,6 +2,7 @@
 
 import celery
 import celery.backends.redis
+import celery.exceptions
 import celery.signals
 import kombu
 import producer
@@ -35,8 +36,13 @@ def part(name: str, value: int) -> int:
     return value
 
 
-@app.task(name="total")
-def total(values: list[int]) -> int:
+@app.task(name="total", bind=True)
+def total(task: celery.Task, values: list[int]) -> int:
+    if not values:
+        # If a part runs twice, Celery can send a second callback after it has deleted the parts'
+        # results. It stores nothing but counts as a run, so the first one's result must exist.
+        producer.record_run(task.request.id)
+        raise celery.exceptions.Ignore
     return sum(values)
 
 
