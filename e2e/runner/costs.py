@@ -32,6 +32,7 @@ NIGHTLY_MINUTES = {
     "test_single_port_differential.SinglePortDifferentialTest": 20,
     "test_journal_search.SeededDatabasesTest": 15,
     "test_journal_search.SeededSlotsTest": 15,
+    "test_time_series.DisturbedTest": 15,
     "test_kill.KillTest": 10,
 }
 
