@@ -153,9 +153,11 @@ class LargeValueTest(BackupTest):
         source.call("HPEXPIREAT", "hash", YEAR_2100_MS, "FIELDS", 1, "0 0")
         self.backup("now", node=source)
         peak, files = Path(self.home, "peak"), Path(self.home, "files")
+        # ASan's quarantine would count memory that the tool has freed.
+        measure = ("env", "ASAN_OPTIONS=quarantine_size_mb=0", "time", "-f", "%M", "-o", peak)
         for words in (("--dry-run",), ("--to-rdb", files), (), ("--replace",)):
-            run(["/usr/bin/time", "-f", "%M", "-o", peak, self.settings.cli_binary, "restore",
-                 self.target, "--node", destination.address, "--without-config", *words], 600)
+            run([*measure, self.settings.cli_binary, "restore", self.target,
+                 "--node", destination.address, "--without-config", *words], 600)
             self.assertLess(int(peak.read_text()), 100_000, words)
             if not words:  # The last run can only send one RESTORE.
                 self.assert_same(destination, source)
