@@ -21,7 +21,8 @@ const library = {
   pipeline: (cluster, tag, count) => fill(cluster.multi(), tag, count).execAsPipeline(),
   multi: (cluster, tag) =>
     cluster.multi().set(`${tag}a`, '1').incr(`${tag}a`).get(`${tag}a`).exec(),
-  crossSlot: (cluster) => cluster.mGet(['one', 'two']).then(() => 'no error', (e) => e.message),
+  // node-redis splits MGET by slot. It sends SUNION whole, so the server has to refuse it.
+  crossSlot: (cluster) => cluster.sUnion(['one', 'two']).then(() => 'no error', (e) => e.message),
   close: (cluster) => cluster.close(),
 };
 

@@ -32,6 +32,8 @@ JOBS_PER_PHASE = 5
 ORDINARY_ERRORS = (
     "NOSCRIPT",
     "ERR wrong number of arguments for 'mget'",  # Celery 5.2 sends no keys after some reconnects.
+    # ioredis probes each connection for this feature of Redis Enterprise, and ignores the error.
+    "ERR unknown subcommand 'MAINT_NOTIFICATIONS'",
 )
 
 

@@ -34,8 +34,13 @@ foreach (['a', 'b', 'c'] as $key) {
 }
 # Debian 12's redis-py 4.3 cannot follow a failover, so this one is from conda-forge.
 NEW_PYTHON = os.path.join(conda_folder(REDISVL_PACKAGE), "bin", "python")
+JS_COUNTER = ("node --input-type=module", """
+for (let i = 0; i < 6000; i++) {
+  await cluster.incr('KEY').catch(console.error);
+  await new Promise((resolve) => setTimeout(resolve, 100));
+}""")
 # Each client's interpreter, and code that increments KEY in spite of errors, a bounded number of
-# times. node-redis follows a failover from version 6 on, which Debian 12's Node.js cannot run.
+# times.
 COUNTERS = {
     "redis_py": (NEW_PYTHON, """
 import time
@@ -43,11 +48,8 @@ for _ in range(6000):
     try: cluster.incr("KEY")
     except Exception as error: print(repr(error), flush=True)
     time.sleep(0.1)"""),
-    "ioredis": ("node --input-type=module", """
-for (let i = 0; i < 6000; i++) {
-  await cluster.incr('KEY').catch(console.error);
-  await new Promise((resolve) => setTimeout(resolve, 100));
-}"""),
+    "node_redis": JS_COUNTER,
+    "ioredis": JS_COUNTER,
     "redis_rb": ("ruby", """
 6000.times { begin; cluster.incr("KEY"); rescue => error; warn error.inspect; end; sleep 0.1 }"""),
     "phpredis": ("php", """
