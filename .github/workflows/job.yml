@@ -24,8 +24,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 360 # The limit of a hosted runner.
     container:
-      # Debian 12 itself has Node.js 18, and LangChain in the stage deploy asks for 20.
-      image: node:20-bookworm-slim
+      image: debian:12-slim
       # The tests create namespaces, mounts and containers, and need a process 1 that reaps daemons.
       options: --privileged --init --shm-size 1g
     env:
@@ -49,6 +48,9 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
+
+      - name: Install GCC and Node.js
+        run: bazel/install_toolchain /usr/local gcc node
 
       # Bazel never prunes its cache, so each week begins a new one. Packages use none.
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5

@@ -58,8 +58,8 @@ is_running() {
 ensure_image() (
   cd "$CHECKOUT" || exit
   image=localhost/slotmesh-$1
-  files=(bazel/container/{Containerfile,as_owner} bazel/install_packages bazel/*packages.txt
-    bazel/*/packages.txt e2e/*packages.txt)
+  files=(bazel/container/{Containerfile,as_owner} bazel/install_{packages,toolchain}
+    bazel/*packages.txt bazel/*/packages.txt e2e/*packages.txt)
   checksum=$(cat "${files[@]}" | cksum)
   label='{{index .Config.Labels "slotmesh.checksum"}}'
   [[ $("$engine" image inspect --format "$label" "$image" 2>/dev/null) != "$checksum" ]] || return 0

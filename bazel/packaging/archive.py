@@ -3,17 +3,13 @@
 from pathlib import Path
 
 import files
-import libraries
 import prefix
 from release import SOURCES, Release
 
 
 def build(release: Release, scratch: Path) -> Path:
     top = scratch / "content" / f"slotmesh-{release.version}"
-    runtime = None if release.architecture.foreign else libraries.portable_runtime()
-    if not runtime:
-        print("The archive has Debian's C++ runtime, because micromamba provided no portable one.")
-    prefix.add_programs(release, top, runtime=runtime)
+    prefix.add_programs(release, top)
     prefix.add_help(release, top, "site-functions")
     prefix.add_module_sdk(top)
     prefix.add_manual(top)

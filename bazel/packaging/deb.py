@@ -1,6 +1,6 @@
 """Builds one package for Debian 12 and 13.
 
-The libraries whose names differ between the two releases are private to the package.
+GCC's runtime and the libraries whose names differ between the releases are private to the package.
 """
 
 import email.utils
@@ -17,10 +17,7 @@ from release import ROOT, SOURCES, PackageError, Release, run
 
 _DEBIAN = SOURCES / "debian"
 # Both releases have these libraries under the same name, and Debian's security updates cover them.
-_FROM_SYSTEM = (
-    *libraries.GLIBC, *libraries.CXX_RUNTIME, "libssl.so.3", "libcrypto.so.3", "libz.so.1",
-    libraries.CURL,
-)
+_FROM_SYSTEM = (*libraries.GLIBC, "libssl.so.3", "libcrypto.so.3", "libz.so.1", libraries.CURL)
 _NODE_UNIT = ROOT / "node" / "slotmesh-node.service"
 
 

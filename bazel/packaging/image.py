@@ -22,8 +22,6 @@ _PROGRAMS = {"bin/sh": Path("/bin/dash"), "usr/bin/tini": Path("/usr/bin/tini")}
 # The folder of each script in container/. The script `slotmesh` precedes the tool in PATH.
 _SCRIPTS = {"slotmesh-entrypoint": "usr/bin", "slotmesh-health": "usr/bin",
             "slotmesh": "usr/local/bin", "own-port": "usr/libexec/slotmesh"}
-# Modules that were built for a glibc before 2.34 name the last three.
-_GLIBC = (*libraries.GLIBC, "libpthread.so.0", "libdl.so.2", "librt.so.1")
 # This machine's own bundle may have private CAs, which the image must not trust.
 _PUBLIC_CAS = Path("/usr/share/ca-certificates/mozilla")
 
@@ -40,7 +38,8 @@ def _add_ca_bundle(root: Path) -> Path:
 
 def _fill(release: Release, root: Path) -> None:
     architecture = release.architecture
-    system = [*(Path("/lib", architecture.triplet, name) for name in _GLIBC), architecture.loader]
+    system = [Path("/lib", architecture.triplet, name) for name in libraries.GLIBC]
+    system.append(architecture.loader)
     for path in system:
         files.copy(path, root / path.relative_to("/"), 0o755)
     for target, native in _PROGRAMS.items():

@@ -1,30 +1,25 @@
 """Finds the shared libraries that the programs need, and the licences of those libraries."""
 
 import dataclasses
-import os
 import re
-import shutil
-import sys
 import urllib.parse
 from collections.abc import Container, Iterable
 from pathlib import Path
 
 import files
-from release import PackageError, Release, run
+import runtime
+from release import Release, run
 
-# The parts of glibc. They must match the system's dynamic loader.
-GLIBC = ("libc.so.6", "libm.so.6", "libresolv.so.2")
+# The parts of glibc. They must match the system's dynamic loader. Modules and libraries that were
+# built for a glibc before 2.34 name the last three.
+GLIBC = ("libc.so.6", "libm.so.6", "libresolv.so.2", "libpthread.so.0", "libdl.so.2", "librt.so.1")
 # The programs load it with dlopen. A system's own build may not fit the OpenSSL that they bring.
 CURL = "libcurl.so.4"
-CXX_RUNTIME = ("libstdc++.so.6", "libgcc_s.so.1")
 COMMON_LICENSES = Path("/usr/share/common-licenses")
 # One header of each library whose code is inside the programs, and in no shared library.
 _HEADERS = ("boost/asio.hpp", "CLI/CLI.hpp", "hwy/highway.h", "jemalloc/jemalloc.h",
             "nlohmann/json.hpp", "rapidjson/reader.h")
 _EMBEDDED = Path("/usr/share/javascript/chart.js/chart.min.js")  # A part of the console.
-# This build of the C++ runtime needs only glibc 2.17. It is newer than Debian 13's, so it also
-# serves modules that were compiled there.
-_PORTABLE_VERSION = "15.2.0"
 _INDEX_HEAD = """\
 These packages have code or files in slotmesh. The copyright files are in this folder.
 
@@ -69,24 +64,6 @@ def glibc_needed_by(paths: Iterable[Path]) -> str:
     return f"2.{max(map(int, minors))}"
 
 
-def portable_runtime() -> Path | None:
-    """The folder of conda-forge's C++ runtime. None if micromamba is missing or fails."""
-    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
-    folder = cache / "slotmesh-package" / f"libstdcxx-{_PORTABLE_VERSION}"
-    if not folder.exists() and shutil.which("micromamba"):
-        unfinished = Path(f"{folder}.{os.getpid()}")
-        try:
-            run("micromamba", "create", "--yes", "--quiet", "--prefix", unfinished,
-                "--override-channels", "--channel", "conda-forge",
-                f"libstdcxx={_PORTABLE_VERSION}", f"libgcc={_PORTABLE_VERSION}")
-            if not folder.exists():
-                unfinished.rename(folder)
-        except PackageError as error:
-            print(f"package: {error}", file=sys.stderr)
-        shutil.rmtree(unfinished, ignore_errors=True)
-    return folder if folder.exists() else None
-
-
 def debian_packages(paths: Iterable[Path]) -> list[DebianPackage]:
     """The packages of the files in `paths`, and those whose code is inside the programs."""
     paths = [*paths, _EMBEDDED, *(Path("/usr/include", name) for name in _HEADERS)]
@@ -102,23 +79,18 @@ def debian_packages(paths: Iterable[Path]) -> list[DebianPackage]:
     return list({package.name: package for package in packages}.values())
 
 
-def write_licenses(folder: Path, packages: Iterable[DebianPackage], runtime: Path | None) -> None:
-    """Writes the notices of `packages` and of `runtime`, and says where their sources are."""
+def write_licenses(release: Release, folder: Path, packages: Iterable[DebianPackage]) -> None:
+    """Writes the notices of `packages` and of GCC's runtime, and says where their sources are."""
     index = _INDEX_HEAD
-    common = set()
+    common = {runtime.LICENSE}
     for package in packages:
         notice = Path("/usr/share/doc", package.name, "copyright").read_text(encoding="utf-8")
         files.write(folder / f"{package.name}.copyright", notice)
         common.update(re.findall(rf"{COMMON_LICENSES}/([\w.-]*\w)", notice))
         index += f"{package.name}: built from Debian's source package "
         index += f"{package.source} {package.source_version}\n  {package.source_address}\n"
-    if runtime:
-        exception = runtime / "share/licenses/libstdc++/RUNTIME.LIBRARY.EXCEPTION"
-        files.copy(exception, folder / "libstdcxx-libgcc.exception")
-        common.add("GPL-3")
-        index += f"libstdcxx, libgcc: conda-forge's build of GCC {_PORTABLE_VERSION}, "
-        index += "under GPL-3 with the runtime library exception\n"
-        index += f"  https://ftp.gnu.org/gnu/gcc/gcc-{_PORTABLE_VERSION}/\n"
+    files.copy(runtime.NOTICE, folder / runtime.NOTICE.name)
+    index += runtime.index_entry(release)
     for name in common:
         if (COMMON_LICENSES / name).is_file():
             files.copy(COMMON_LICENSES / name, folder / COMMON_LICENSES.name / name)

@@ -10,6 +10,7 @@ import files
 import libraries
 import manual
 import pages
+import runtime
 from release import ROOT, Release, run
 
 LIBRARIES = "lib/slotmesh"
@@ -23,13 +24,12 @@ def add_programs(
     release: Release,
     prefix: Path,
     from_system: Sequence[str] = libraries.GLIBC,
-    runtime: Path | None = None,
     also_licensed: Sequence[Path] = (),
 ) -> list[libraries.DebianPackage]:
     """Adds the programs, their libraries except `from_system`, and the licences.
 
-    `runtime` is a folder whose C++ runtime replaces Debian's. `also_licensed` lists the files of
-    Debian that the caller ships besides. Returns the packages whose licences were added.
+    `also_licensed` lists the files of Debian that the caller ships besides. Returns the Debian
+    packages whose licences were added.
     """
     stamp = f"@(#)commit {release.commit}:{int(release.changed)}".encode()
     strip = f"{release.architecture.triplet}-strip"
@@ -42,16 +42,19 @@ def add_programs(
     from_debian = list(also_licensed)
     for name, source in libraries.needed_by(release, from_system).items():
         target = prefix / LIBRARIES / name
-        if runtime and name in libraries.CXX_RUNTIME:
-            files.copy(runtime / "lib" / name, target)
+        if name in runtime.LIBRARIES:
+            files.copy(runtime.library(release, name), target)
             run(strip, "--strip-unneeded", target)
         else:
             files.copy(source, target)
             from_debian.append(source)
         # A program's search path does not apply to the dependencies of its libraries.
         run("patchelf", "--set-rpath", "$ORIGIN", target)
+    # This fails if the compiler in PATH is older than the one that has built the programs.
+    for program in (prefix / "bin").iterdir():
+        release.run(program, "--version", LD_LIBRARY_PATH="", LD_PRELOAD="")
     packages = libraries.debian_packages(from_debian)
-    libraries.write_licenses(prefix / LICENSES, packages, runtime)
+    libraries.write_licenses(release, prefix / LICENSES, packages)
     return packages
 
 

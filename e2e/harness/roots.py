@@ -1,6 +1,6 @@
 """Clean Debian systems for the tests of installation.
 
-mmdebstrap builds each system once, from the mirror in this machine's apt configuration. A test
+mmdebstrap builds each system once, from the mirrors in this machine's apt configuration. A test
 unpacks it into memory, in mount and process namespaces of its own. No folder of this machine is
 mounted there, except a cache on request. The kernel discards the files and the processes when the
 test closes the sandbox.
@@ -78,25 +78,28 @@ def require(*programs):
         raise unittest.SkipTest(f"no namespaces can be made here: {refusal.strip()}")
 
 
-def _mirror():
-    found = run(["apt-get", "indextargets", "--format", "$(REPO_URI)", "Label: Debian"]).split()
+def _mirror(label: str) -> str:
+    found = run(["apt-get", "indextargets", "--format", "$(REPO_URI)", f"Label: {label}"]).split()
     if not found:
-        raise unittest.SkipTest("apt knows no Debian mirror here: run apt-get update")
+        raise unittest.SkipTest(f"apt knows no {label} mirror here: run apt-get update")
     return found[0]
 
 
 def image(version, options=_OPTIONS):
     """The path of a tar file with Debian `version`. The first call needs the network."""
     require("mmdebstrap")
-    key = hashlib.sha256(repr(options).encode()).hexdigest()[:8]
-    path = os.path.join(_CACHE, f"{SUITES[version]}-{key}.tar")
+    suite = SUITES[version]
+    # Debian 12 has Clang 22 only among its security updates.
+    suites = {"Debian": suite, "Debian-Security": f"{suite}-security"}
+    key = hashlib.sha256(repr((options, suites)).encode()).hexdigest()[:8]
+    path = os.path.join(_CACHE, f"{suite}-{key}.tar")
     os.makedirs(_CACHE, exist_ok=True)
     with open(f"{path}.lock", "w", encoding="ascii") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not os.path.exists(path):
-            sources = f"deb {_mirror()} {SUITES[version]} main"
+            sources = [f"deb {_mirror(label)} {name} main" for label, name in suites.items()]
             run([*_UNSHARE, "--mount-proc", "mmdebstrap", *options, "--format=tar",
-                 SUITES[version], f"{path}.new", sources])
+                 suite, f"{path}.new", *sources])
             os.rename(f"{path}.new", path)
     return path
 

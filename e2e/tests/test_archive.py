@@ -54,8 +54,9 @@ class PackageScriptTest(E2eTest):
         self.assertEqual(json.loads(run([tool, "-o", "json", "--version"])),
                          {"version": version, "commit": commit})
 
-    @unittest.skipUnless(shutil.which("micromamba"), "the portable C++ runtime needs micromamba")
     def test_no_file_needs_more_than_glibc_2_34(self):
+        if "conda-forge" not in run(["gcc", "--version"]):
+            self.skipTest("the portable C++ runtime needs the GCC of bazel/install_toolchain")
         symbols = run(["objdump", "-T", *glob.glob(f"{self.top}/bin/*"),
                        *glob.glob(f"{self.top}/lib/slotmesh/*")])
         used = re.findall(r"\(GLIBC_2\.(\d+)[.\d]*\)\s+(\w+)", symbols)
@@ -64,7 +65,7 @@ class PackageScriptTest(E2eTest):
 
     def test_the_libraries_come_with_their_licences(self):
         folder = f"{self.top}/share/doc/slotmesh/licenses"
-        for name in ("libgrpc*", "libjemalloc*", "libssl*", "libluajit*", "libboost*", "libstdc*",
+        for name in ("libgrpc*", "libjemalloc*", "libssl*", "libluajit*", "libboost*", "gcc-*",
                      "libhwy*", "common-licenses/Apache-2.0", "common-licenses/GPL-3"):
             self.assertTrue(glob.glob(f"{folder}/{name}"), name)
 

@@ -9,10 +9,10 @@ from pathlib import Path
 from harness.process import attempt
 from harness.settings import ROOT
 
-FILES = ("up", "test", "package", "bazel/binaries.sh", "bazel/install_packages",
+FILES = ("up", "test", "package", "bazel/binaries.sh", "bazel/install_*",
          "bazel/*packages.txt", "bazel/*/packages.txt", "e2e/*packages.txt")
 # PATH has only these, so that no test reaches an engine of this machine.
-TOOLS = "cat cksum cut dirname grep install mkdir readlink rm sed tar uname".split()
+TOOLS = "cat cksum cut dirname grep mkdir readlink rm sed tar uname".split()
 ENGINE = """#!/bin/bash
 echo "${0##*/} $*" >>"$STATE/calls"
 case $1 in
@@ -96,14 +96,10 @@ class EngineTest(unittest.TestCase):
             self.assertIn(f"{self.root}/e2e localhost/slotmesh-{image} {self.root}/{words}", call)
             self.assertIn("--env SLOTMESH_SIM_SEEDS ", call)
 
-    def test_the_container_gets_the_micromamba_of_the_user(self):
-        self.install("docker", "micromamba")
-        self.shell("./up")
-        self.assertIn("micromamba:/usr/local/bin/micromamba:ro", self.calls("docker run")[0])
-
     def test_only_a_change_of_its_inputs_builds_the_image_again(self):
         self.install("docker")
-        for change, builds in ((":", 1), (":", 0), ("echo jq >>bazel/packages.txt", 1)):
+        for change, builds in ((":", 1), (":", 0), ("echo jq >>bazel/packages.txt", 1),
+                               ("echo >>bazel/install_toolchain", 1)):
             self.shell(f"{change}; ./up")
             self.assertEqual(len(self.calls("docker build")), builds)
 

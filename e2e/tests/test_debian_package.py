@@ -18,6 +18,7 @@ from harness.cluster import Cluster
 from harness.installed import read_file, write_file
 from harness.process import run
 from harness.resp import Connection, RespError
+from harness.settings import ROOT
 from harness.suite import E2eTest, slotmesh_only
 from harness.waits import retry_unless, wait_until
 from harness.watched import NodeProcess
@@ -28,6 +29,16 @@ UNITS = "/usr/lib/systemd/system"
 SYSTEMCTL = """#!/bin/sh
 echo "$*" >>/tmp/systemctl
 case "$*" in *is-enabled*) echo enabled ;; esac
+"""
+# Formatting a time needs symbols of libstdc++ that Debian 12 and 13 lack.
+LATE_MODULE = f"""
+#include <chrono>
+#include <format>
+#include "{ROOT}/modules/sdk/redismodule.h"
+extern "C" int RedisModule_OnLoad(RedisModuleCtx* ctx, RedisModuleString**, int) {{
+  const std::string name = std::format("late{{:%S}}", std::chrono::seconds(42));
+  return RedisModule_Init(ctx, name.c_str(), 1, REDISMODULE_APIVER_1);
+}}
 """
 RELEASE = os.path.join(stored.CLUSTERS, "537e48f")
 # CONFIG REWRITE of that release appended these lines to the package's slotmesh.conf.
@@ -235,6 +246,16 @@ class _Package(CleanSystem):
         purge = "echo yes | DEBIAN_FRONTEND=teletype script -qec 'dpkg --purge slotmesh' /dev/null"
         self.assertIn("Delete the data of slotmesh?", self.root.run(purge))
         self.root.run("test ! -e /var/lib/slotmesh")
+
+    def test_a_module_gets_a_later_cxx_runtime_than_the_system_has(self) -> None:
+        self.root.run(f"apt-get install -y ./{dist.DEB}")
+        compile_module = ["g++", "-std=c++23", "-shared", "-fPIC", "-xc++", "-", "-o"]
+        run([*compile_module, self.path("late.so")], stdin=LATE_MODULE)
+        shutil.copy(self.path("late.so"), self.root.path("/usr/lib"))
+        self.assertRegex(self.root.run("ldd /usr/lib/late.so", check=False), "GLIBCXX.* not found")
+        self.append_settings("slotmesh.conf", "loadmodule /usr/lib/late.so\n")
+        self.start()
+        self.assertEqual(self.call(6379, "MODULE", "LIST")[0][1], b"late42")
 
     def test_three_nodes_of_the_template_unit_form_a_cluster(self):
         self.root.run(f"apt-get install -y ./{dist.DEB}")

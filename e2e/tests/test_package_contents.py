@@ -18,6 +18,7 @@ from harness.tls import DAY, issue_certificate
 from kube import image
 
 DOCUMENTS = "share/doc/slotmesh"
+GCC_RUNTIME = {"libstdc++.so.6", "libgcc_s.so.1", "libatomic.so.1"}
 # The archive is tested with Red Hat's path.
 CA_BUNDLES = {"image": "etc/ssl/certs/ca-certificates.crt",
               "archive": "etc/pki/tls/certs/ca-bundle.crt"}
@@ -51,6 +52,27 @@ class PackageContentsTest(E2eTest):
                 target = (page.parent / link).resolve()
                 self.assertTrue(target.exists() and documents.resolve() in target.parents,
                                 f"{page} links to {link}")
+
+    @cases("archive", "deb", "image")
+    def test_the_compilers_runtime_and_its_notice_are_in_the(self, kind: str) -> None:
+        def versions(library: str | Path) -> set[str]:
+            listing = run(["readelf", "--version-info", library])
+            return set(re.findall(r"Name: ((?:GLIBCXX|CXXABI|GCC)_\S+)", listing))
+
+        prefix = self.prefix(kind)
+        for name in ("libstdc++.so.6", "libgcc_s.so.1"):
+            ours = prefix / "lib/slotmesh" / name
+            # A module may use any version that the compiler's library has.
+            compilers = run(["gcc", f"-print-file-name={name}"]).strip()
+            self.assertEqual(versions(ours), versions(compilers))
+            self.assertNotRegex(run(["readelf", "--sections", ours]), r"\.debug_|\.symtab")
+        licenses = prefix / DOCUMENTS / "licenses"
+        self.assertIn("GCC RUNTIME LIBRARY EXCEPTION",
+                      (licenses / "gcc-runtime.copyright").read_text("utf-8"))
+        self.assertTrue((licenses / "common-licenses/GPL-3").is_file())
+        index = (licenses / "INDEX").read_text("utf-8")
+        self.assertIn(f"/gnu/gcc/gcc-{run(['gcc', '-dumpfullversion']).strip()}/", index)
+        self.assertNotIn("libstdc++6", index)
 
     def test_the_image_has_the_public_cas_and_no_others(self) -> None:
         public = Path("/usr/share/ca-certificates/mozilla").iterdir()
@@ -86,7 +108,7 @@ class PackageContentsTest(E2eTest):
             self.assertEqual((self.image / name).read_bytes(), Path("/", name).read_bytes())
 
     def test_each_debian_file_of_the_image_has_a_record_a_licence_and_sources(self) -> None:
-        names = {path.name for path in self.image.rglob("*.so*")}
+        names = {path.name for path in self.image.rglob("*.so*")} - GCC_RUNTIME
         names |= {"dash", "tini", "debian_version"}
         # dpkg needs half a second for each pattern with a wildcard.
         found = run(["dpkg-query", "--search", "*/lib/x86_64-linux-gnu/*.so*", "*/bin/dash",

@@ -1,6 +1,7 @@
 """Real builds beyond this machine's system: on Debian 13, in the build container, and for arm64.
 
-Each class downloads Debian's packages. A build without a cache takes up to 18 CPU minutes.
+Each class downloads Debian's packages, and GCC from conda-forge. A build without a cache takes up
+to 18 CPU minutes, and much longer if the compiler for arm64 runs under emulation.
 """
 
 import platform
@@ -18,6 +19,8 @@ from harness.suite import E2eTest, slotmesh_only
 from harness.waits import wait_until
 
 BUILD_SECONDS = 3 * 3600
+# A machine may need CAs of its own to reach conda-forge.
+LOCAL_CAS = "/usr/local/share/ca-certificates"
 
 
 def copy_sources(sandbox, folder):
@@ -27,13 +30,21 @@ def copy_sources(sandbox, folder):
     sandbox.run(f"chown -R 1000:1000 {folder}")
 
 
+def micromamba() -> str:
+    """The path of this machine's program. Skips the test if it is missing."""
+    path = shutil.which("micromamba")
+    if not path:
+        raise unittest.SkipTest("GCC comes from conda-forge, and micromamba is missing")
+    return path
+
+
 def call(*words):
     """Sends a command as a cluster client, and returns the reply as text."""
     return run(["redis-cli", "-c", "-p", 7000, *words]).strip()
 
 
 def path_setting(output):
-    """The command with which the output of ./up ends."""
+    """The command with which the output of ./up or of bazel/install_toolchain ends."""
     return output.rpartition(": ")[2]
 
 
@@ -75,10 +86,17 @@ class Debian13BuildTest(_Platform):
         self.addCleanup(ends.scan_folder, root.path(f"{roots.HOME}/.local"))
         copy_sources(root, f"{roots.HOME}/slotmesh")
         self.assertIn("Run as root: apt-get", root.run("slotmesh/up", "user", check=False))
-        root.run("cd slotmesh; bazel/install_packages bazel/packages.txt", timeout=BUILD_SECONDS)
+        shutil.copy(micromamba(), root.path("/usr/local/bin"))
+        shutil.copytree(LOCAL_CAS, root.path(LOCAL_CAS))
+        root.run("cd slotmesh; bazel/install_packages bazel/packages.txt <(echo ca-certificates)",
+                 timeout=BUILD_SECONDS)
+        self.assertIn("slotmesh needs GCC", root.run("slotmesh/up", "user", check=False))
+        tools = root.run("slotmesh/bazel/install_toolchain tools gcc", "user", timeout=600)
 
         network.join()
-        output = root.run("cd slotmesh; ./up", "user", timeout=BUILD_SECONDS)
+        # Bazel remembers the compiler that the refused build has found.
+        script = f"{path_setting(tools)}; cd slotmesh; bazel clean --expunge; ./up"
+        output = root.run(script, "user", timeout=BUILD_SECONDS)
         self.check_cluster(lambda script: root.run(f"{path_setting(output)}; {script}", "user"))
         self.check_stopped(root.run("slotmesh/up --down", "user"))
 
@@ -88,6 +106,7 @@ class Arm64Test(_Platform):
     def test_the_archive_installs_and_runs_under_qemu(self):
         if platform.machine() != "x86_64":
             raise unittest.SkipTest("bazel/arm64 needs an x86-64 machine")
+        micromamba()
         root = roots.start_arm64(self.path("root"))
         self.addCleanup(root.close)
         self.addCleanup(ends.scan_folder, root.path(f"{roots.HOME}/.local"))
@@ -102,21 +121,24 @@ class Arm64Test(_Platform):
         self.check_stopped(root.run("slotmesh dev down"))
 
 
-# The host claims to be Fedora. A local image replaces the one that a registry would supply.
+# The host claims to be Fedora. Local images replace those that a registry would supply.
 # Bazel's cache outlasts the test.
 FOREIGN_HOST = """
 echo ID=fedora >os-release
 mount --bind os-release /etc/os-release
 podman import --change ENV=PATH=/usr/local/bin:/usr/sbin:/usr/bin "$debian" debian:12
+install -D "$micromamba" mamba/bin/micromamba
+tar -c -C mamba bin | podman import - docker.io/mambaorg/micromamba:2
 
 home=$(podman volume inspect --format '{{.Mountpoint}}' "$(podman volume create slotmesh-home-0)")
 mkdir -p "$debian.builds" "$home/.cache/slotmesh-bazel"
 mount --bind "$debian.builds" "$home/.cache/slotmesh-bazel"
 """
-# Only the build of an image reaches Debian's mirror.
-PODMAN = """#!/bin/sh
+# Only the build of an image reaches Debian's mirror and conda-forge.
+PODMAN = f"""#!/bin/sh
 [ "$1" = build ] || exec /usr/bin/podman "$@"
-exec nsenter --net=/proc/1/ns/net /usr/bin/podman "$@" --network=host --pull=never
+exec nsenter --net=/proc/1/ns/net /usr/bin/podman "$@" --network=host --pull=never \\
+  --volume {LOCAL_CAS}:{LOCAL_CAS}:ro
 """
 
 
@@ -128,7 +150,7 @@ class BuildContainerTest(_Platform):
         debian = roots.image(12)
         cls.host = podman.start(cls, "overlay")
         copy_sources(cls.host, "/run/slotmesh")
-        cls.host.run(f"debian={debian}; {FOREIGN_HOST}")
+        cls.host.run(f"debian={debian} micromamba={micromamba()}; {FOREIGN_HOST}")
         cls.host.run("mkdir bin; install /dev/null bin/podman")
         write_file(cls.host.path("/run/bin/podman"), PODMAN)
 
@@ -139,6 +161,12 @@ class BuildContainerTest(_Platform):
     def test_the_account_has_the_lasting_home_and_may_install_packages(self):
         account = self.shell("bazel/container/run build sudo getent passwd 1000")
         self.assertIn(":/var/lib/builder:", account.splitlines()[-1])
+
+    def test_the_account_compiles_and_runs_a_program_of_cxx_23(self) -> None:
+        source = '#include <print>\nint main() { std::println("GCC {}", __GNUC__); }\n'
+        write_file(self.host.path("/run/slotmesh/a.cc"), source)
+        output = self.shell("bazel/container/run build sh -c 'g++ -std=c++23 a.cc && ./a.out'")
+        self.assertEqual(output.splitlines()[-1], "GCC 16")
 
     def test_linux_runs_the_programs_itself(self):
         self.addCleanup(ends.scan_folder, self.host.path("/run/.local"))
