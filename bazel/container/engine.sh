@@ -70,6 +70,13 @@ ensure_image() (
   trap 'rm -rf "$context"' EXIT
   mkdir -p "$context"
   tar -cf - "${files[@]}" | tar -xf - -C "$context"
+  registry=
+  if [[ $engine == podman ]]; then
+    # Podman resolves only well-known short names. The other image is in the same registry.
+    podman image exists debian:12 || podman pull debian:12
+    registry=$(podman image inspect --format '{{index .RepoTags 0}}' debian:12)
+    registry=${registry%%/*}/
+  fi
   "$engine" build --file "$context/bazel/container/Containerfile" --target "$1" --tag "$image" \
-    --label "slotmesh.checksum=$checksum" "$context"
+    --build-arg "REGISTRY=$registry" --label "slotmesh.checksum=$checksum" "$context"
 )

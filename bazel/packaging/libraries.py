@@ -89,7 +89,7 @@ def write_licenses(release: Release, folder: Path, packages: Iterable[DebianPack
         common.update(re.findall(rf"{COMMON_LICENSES}/([\w.-]*\w)", notice))
         index += f"{package.name}: built from Debian's source package "
         index += f"{package.source} {package.source_version}\n  {package.source_address}\n"
-    files.copy(runtime.NOTICE, folder / runtime.NOTICE.name)
+    files.write(folder / runtime.NOTICE.name, runtime.notice())
     index += runtime.index_entry(release)
     for name in common:
         if (COMMON_LICENSES / name).is_file():

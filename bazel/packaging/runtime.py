@@ -3,6 +3,7 @@
 They come from the compiler that has built the programs, wherever it is installed.
 """
 
+import re
 from pathlib import Path
 
 from release import SOURCES, PackageError, Release, run
@@ -15,6 +16,9 @@ LIBRARIES = {
 }
 NOTICE = SOURCES / "gcc-runtime.copyright"
 LICENSE = "GPL-3"  # Its name among Debian's common licences.
+# The exception is the same for all versions of GCC, so Debian's copy serves.
+_DEBIAN_NOTICE = Path("/usr/share/doc/libgcc-s1/copyright")
+_EXCEPTION = r"(?ms)^GCC RUNTIME LIBRARY EXCEPTION$.*?of the license of GCC\.\n"
 
 
 def _ask_compiler(release: Release, option: str) -> str:
@@ -28,6 +32,14 @@ def library(release: Release, name: str) -> Path:
     if not path.is_absolute():
         raise PackageError(f"gcc has no shared {LIBRARIES[name]}")
     return path
+
+
+def notice() -> str:
+    """The copyright notice, with the text of the runtime library exception."""
+    exception = re.search(_EXCEPTION, _DEBIAN_NOTICE.read_text(encoding="utf-8"))
+    if not exception:
+        raise PackageError(f"{_DEBIAN_NOTICE} lacks the GCC Runtime Library Exception")
+    return f"{NOTICE.read_text(encoding='utf-8')}\n{exception[0]}"
 
 
 def index_entry(release: Release) -> str:

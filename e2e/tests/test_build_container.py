@@ -17,7 +17,7 @@ ENGINE = """#!/bin/bash
 echo "${0##*/} $*" >>"$STATE/calls"
 case $1 in
   ps) [[ ${0##*/} != "$STOPPED" ]] || { echo "no daemon" >&2; exit 1; } ;;
-  image) cat "$STATE/label" ;;
+  image) if [[ $* == *debian:12 ]]; then echo hub/library/debian:12; else cat "$STATE/label"; fi ;;
   build) label=${*: -2:1}; echo "${label#*=}" >"$STATE/label" ;;
   container) echo "$RUNNING" ;;
   run) exit 7 ;;
@@ -57,6 +57,13 @@ class EngineTest(unittest.TestCase):
         code, output = self.shell(script, **variables)
         self.assertIn(reason, output)
         self.assertEqual((code, self.calls(("docker run", "docker build"))), (1, []))
+
+    def test_podman_gets_the_registry_of_the_images(self):
+        self.install("podman", "docker")
+        for engine, registry in (("podman", "hub/"), ("docker", "")):
+            (self.state / "label").unlink(missing_ok=True)
+            self.shell("bazel/container/run build true", SLOTMESH_CONTAINER=engine)
+            self.assertIn(f" REGISTRY={registry} ", self.calls(f"{engine} build")[0])
 
     def test_only_debian_12_and_13_build_without_a_container(self):
         for system, version, setting, needed in (

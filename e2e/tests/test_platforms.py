@@ -128,7 +128,7 @@ echo ID=fedora >os-release
 mount --bind os-release /etc/os-release
 podman import --change ENV=PATH=/usr/local/bin:/usr/sbin:/usr/bin "$debian" debian:12
 install -D "$micromamba" mamba/bin/micromamba
-tar -c -C mamba bin | podman import - docker.io/mambaorg/micromamba:2
+tar -c -C mamba bin | podman import - mambaorg/micromamba:2
 
 home=$(podman volume inspect --format '{{.Mountpoint}}' "$(podman volume create slotmesh-home-0)")
 mkdir -p "$debian.builds" "$home/.cache/slotmesh-bazel"
