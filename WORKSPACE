@@ -3,6 +3,7 @@ workspace(name = "slotmesh")
 # Everything comes from Debian packages: the rule sets that Bazel itself asks for are local folders,
 # libraries are found through pkg-config. Nothing is downloaded.
 
+load("//bazel:compiler.bzl", "compiler")
 load("//bazel:peer_data.bzl", "peers")
 load("//bazel:shared.bzl", "shared_data")
 load(
@@ -213,6 +214,8 @@ system_file(
     name = "chart_js",
     path = "/usr/share/javascript/chart.js/chart.min.js",
 )
+
+compiler(name = "compiler")
 
 # bazel/precompiled/BUILD explains why the build depends on this file.
 system_file(

@@ -27,6 +27,12 @@ config_setting(
     values = {"define": "groups=no"},
 )
 
+# Set by the configurations that use Clang, which cannot read GCC's precompiled headers.
+config_setting(
+    name = "not_precompiled",
+    values = {"define": "precompiled=no"},
+)
+
 config_setting(
     name = "optimised",
     values = {"compilation_mode": "opt"},

@@ -112,7 +112,8 @@ def grouped_library(name, files, optimise, levels = {}, deps = [], testonly = No
     )
 
 def _compile(name, srcs, deps, optimise, testonly, **kwargs):
-    header = precompiled(with_googletest = testonly and (_TEST_MAIN in deps or "@gtest" in deps))
+    with_googletest = testonly and (_TEST_MAIN in deps or "@gtest" in deps)
+    header = precompiled(optimise, with_googletest)
     native.cc_library(
         name = name + optimise.suffix,
         testonly = testonly,

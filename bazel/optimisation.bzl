@@ -1,8 +1,6 @@
 """The levels of optimisation. Optimising is half of a build's time, so only hot code gets all."""
 
-_COLD = ["-O1", "-mllvm=-inline-threshold=25", "-mllvm=-inlinehint-threshold=50"]
-
-def _level(suffix, copts, sanitized = _COLD, group_size = 40):
+def _level(suffix, copts, sanitized = ["-Og"], group_size = 40):
     """A level.
 
     Args:
@@ -22,21 +20,19 @@ def _level(suffix, copts, sanitized = _COLD, group_size = 40):
         }),
     )
 
-# Code that most requests pass. Clang takes the end of a long row of checks for cold, and would
-# inline nothing there. Most loops here are over the few words of a request.
+# Code that most requests pass. It inlines more, and a group's size does not limit that.
 HOTTEST = _level(".hottest", [
-    "-fno-unroll-loops",
-    "-mllvm=-inline-threshold=600",
-    "-mllvm=-inline-cold-callsite-threshold=150",
+    "--param=max-inline-insns-auto=60",
+    "--param=max-inline-insns-single=200",
+    "--param=inline-unit-growth=200",
 ])
 
 # Code that runs for each request of some kind or for each key, and the protocols that the
 # simulations run for millions of steps. A source takes about a second, so the groups are small.
 HOT = _level(".hot", [], group_size = 16)
 
-# Code that runs for each tick or administrative request, and tests that compute much. Only small
-# functions are inlined, because -O1 alone saves little time.
-COLD = _level(".cold", _COLD)
+# Code that runs for each tick or administrative request, and tests that compute much.
+COLD = _level(".cold", ["-O1"])
 
 # Code that runs once in a process, and most tests.
 ONCE = _level(".once", ["-O0"], sanitized = ["-O0"])

@@ -130,14 +130,14 @@ SlotSet SlotSet::WholeSlots() const {
 
 bool SlotSet::Intersects(const SlotSet& other) const {
   uint64_t both = 0;
-#pragma clang loop interleave_count(4)  // This folder is built without unrolling.
+#pragma GCC unroll 4
   for (int w = 0; w < kWords; ++w) both |= words_[w] & other.words_[w];
   return both != 0;
 }
 
 bool SlotSet::ContainsAll(const SlotSet& other) const {
   uint64_t missing = 0;
-#pragma clang loop interleave_count(4)
+#pragma GCC unroll 4
   for (int w = 0; w < kWords; ++w) missing |= other.words_[w] & ~words_[w];
   return missing == 0;
 }

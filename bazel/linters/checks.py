@@ -6,9 +6,7 @@ import dataclasses
 import functools
 import hashlib
 import os
-import platform
 import re
-import shutil
 import subprocess
 import tempfile
 from collections.abc import Iterator
@@ -18,14 +16,14 @@ import tools
 from selection import INCLUDE_FOLDERS, Includes, Language, is_test, language_of
 from source_groups import group_of
 
-_CLANG_TIDY = "clang-tidy-14"  # Later versions have more checks, which the sources do not pass.
+_CLANG_TIDY = "clang-tidy-22"  # Each version has other checks.
 _COMPILER_FLAGS = [f"-I{folder}" for folder in INCLUDE_FOLDERS]
-_COMPILER_FLAGS += ["-isystem/usr/include/luajit-2.1", "-Wreserved-identifier"]
+_COMPILER_FLAGS += ["-isystem/usr/include/luajit-2.1", "-Wreserved-identifier", "-Wthread-safety"]
 _LANGUAGE_FLAGS = {
-    Language.C: ["-std=gnu11"],
+    Language.C: ["-std=gnu23"],
     # Most of the time goes to the libraries' templates. The flag skips those that nothing uses.
-    Language.CXX: ["-std=c++20", "-fdelayed-template-parsing"],
-    Language.HEADER: ["-xc++", "-std=c++20"],
+    Language.CXX: ["-std=c++23", "-fdelayed-template-parsing"],
+    Language.HEADER: ["-xc++", "-std=c++23"],
 }
 # The linters' own code and settings.
 _SETTINGS_FILES = {"bazel/lint", ".clang-tidy", "ruff.toml"}
@@ -56,12 +54,6 @@ def is_affected(check: Check, changed: set[str]) -> bool:
     # A header in bazel-bin is generated from the .proto file of the same name.
     stems = tuple(f"bazel-bin/{p.removesuffix('proto')}" for p in changed if p.endswith(".proto"))
     return any(path in changed or path.startswith(stems) for path in check.paths + check.inputs)
-
-
-def clang_tidy_is_unavailable() -> bool:
-    """True if the program is missing and apt cannot install it. Only Debian 12 has it."""
-    release = platform.freedesktop_os_release().get("VERSION_ID")
-    return not shutil.which(_CLANG_TIDY) and release != "12"
 
 
 def plan(root: Path, paths: list[str]) -> list[Check]:
@@ -117,8 +109,16 @@ def _clang_tidy_checks(root: Path, files: dict[Language | None, list[str]]) -> I
             pattern = "|".join(map(re.escape, paths))
             source = group[0] if len(group) == 1 else _GROUP
             options = ("--quiet", "--config-file=.clang-tidy", f"--header-filter=(^|/)({pattern})$")
-            command = (_CLANG_TIDY, *options, source, "--", *flags, *_COMPILER_FLAGS)
+            compiler = (*flags, *_COMPILER_FLAGS, f"--gcc-install-dir={_gcc_folder()}")
+            command = (_CLANG_TIDY, *options, source, "--", *compiler)
             yield Check("clang-tidy", paths, command, (".clang-tidy", *sorted(closure)))
+
+
+@functools.cache
+def _gcc_folder() -> str:
+    """Tells Clang which standard library the build uses. By itself, it would take Debian's."""
+    library = subprocess.check_output(["gcc", "-print-libgcc-file-name"], text=True)
+    return os.path.dirname(os.path.normpath(library.strip()))
 
 
 @functools.cache

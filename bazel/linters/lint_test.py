@@ -148,13 +148,13 @@ class Linters(Tree):
         self.write(path, good)
 
     def test_clang_tidy(self) -> None:
-        _needs("clang-tidy-14")
+        _needs("clang-tidy-22")
         for path in ("a.c", "a.cc", "a.h"):
             self.assert_finds("clang-tidy", path, _GOOD_C, _BAD_C, "bugprone-integer-division")
         self.assert_finds("clang-tidy", "a.cc", "", "int _Name;\n", "reserved-identifier")
 
     def test_clang_tidy_finds_in_a_group_what_it_finds_alone(self) -> None:
-        _needs("clang-tidy-14")
+        _needs("clang-tidy-22")
         self.write("b.cc", _FINDINGS)
         alone = set(re.findall(r"b\.cc(:\d+:\d+: error.*)", self.failures("clang-tidy")))
         self.write("a.cc", _GOOD_C.replace("Half", "Other"))
@@ -163,14 +163,14 @@ class Linters(Tree):
         for check in re.findall(r"// (\S+)", _FINDINGS):
             self.assertIn(f"[{check},", "".join(grouped))
 
-    def test_clang_tidy_reads_a_lone_header_as_cxx20(self) -> None:
-        _needs("clang-tidy-14")
-        self.write("old/a.h", "template <typename T>\nconcept Any = true;\n")
+    def test_clang_tidy_reads_a_lone_header_as_cxx23(self) -> None:
+        _needs("clang-tidy-22")
+        self.write("old/a.h", "struct A { void Use(this A& self); };\n")
         self.write("new/b.h", '#include "old/a.h"\n')
         self.assertEqual(self.failures("clang-tidy"), "")
 
     def test_clang_tidy_reports_new_headers_only(self) -> None:
-        _needs("clang-tidy-14")
+        _needs("clang-tidy-22")
         self.write("old/a.h", _BAD_C.replace("Half", "Old"))
         self.write("a.cc", '#include "new/b.h"\n#include "old/a.h"\n')
         self.assert_finds("clang-tidy", "new/b.h", _GOOD_C, _BAD_C, "new/b.h:1")
@@ -222,7 +222,7 @@ class Cache(Tree):
         return sum("--version" not in call.args[0] for call in run.call_args_list)
 
     def test_pass_holds_until_an_input_changes(self) -> None:
-        _needs("clang-tidy-14")
+        _needs("clang-tidy-22")
         self.write("a.cc", '#include "old/a.h"\n')
         self.write("old/a.h", "")
         self.assertEqual([self.runs(), self.runs()], [1, 0])
@@ -233,7 +233,7 @@ class Cache(Tree):
             self.assertEqual(self.runs(), 1)
 
     def test_failure_is_not_cached(self) -> None:
-        _needs("clang-tidy-14")
+        _needs("clang-tidy-22")
         self.write("a.cc", _BAD_C)
         self.assertEqual([self.runs(), self.runs()], [1, 1])
 

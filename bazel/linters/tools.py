@@ -72,7 +72,7 @@ def _fill_with_eslint(folder: Path) -> None:
     folder.mkdir()
     for name in _NPM_FILES:
         shutil.copy(_HERE / name, folder)
-    command = ["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"]
+    command = ["npm", "ci", "--engine-strict", "--ignore-scripts", "--no-audit", "--no-fund"]
     subprocess.run(command, cwd=folder, stdin=subprocess.DEVNULL, check=True)
 
 

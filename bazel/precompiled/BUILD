@@ -1,5 +1,4 @@
-# Headers that are parsed, and whose templates are instantiated, once for many groups.
-# options.bzl says which other header each one extends, and which folders use it.
+# Headers that are parsed once for many groups. options.bzl says which folders use each one.
 # Sources include what they use all the same, which --config=alone checks.
 
 load(":options.bzl", "precompiled_header")
@@ -7,15 +6,21 @@ load(":options.bzl", "precompiled_header")
 # The variants for tests add this file.
 exports_files(["test_headers.cc"])
 
-precompiled_header(
-    name = "headers",
-    deps = [":system"],
+# Bazel does not watch the compiler and the system's headers. Each precompiled header begins with
+# their versions, so an upgrade compiles it and its users again.
+genrule(
+    name = "system",
+    srcs = [
+        "@compiler",
+        "@installed_packages",
+    ],
+    outs = ["system.txt"],
+    cmd = "(cat $(location @compiler); dpkg-query --show libc6-dev libabsl-dev libgtest-dev " +
+          "libprotobuf-dev libgrpc++-dev) | sed 's|^|// |' >$@",
 )
 
-# Bazel does not watch the system's headers, so a change of any package parses them again.
-cc_library(
-    name = "system",
-    textual_hdrs = ["@installed_packages"],
+precompiled_header(
+    name = "headers",
 )
 
 precompiled_header(
@@ -30,56 +35,9 @@ precompiled_header(
 )
 
 precompiled_header(
-    name = "cluster",
-    deps = [
-        "//node/cluster/link",
-        "//slots/ledger",
-    ],
-)
-
-precompiled_header(
     name = "link",
     deps = [
         "//node/cluster/link",
         "//slots/ledger",
-    ],
-)
-
-precompiled_header(
-    name = "admin",
-    deps = [
-        "//admin/view",
-    ],
-)
-
-precompiled_header(
-    name = "tool",
-    deps = [
-        "//admin/rpc",
-        "//admin/view",
-    ],
-)
-
-precompiled_header(
-    name = "member",
-    deps = [
-        "//admin/declared",
-        "//admin/monitoring",
-        "//admin/operations",
-        "//admin/repository",
-        "//admin/service",
-        "//functions",
-        "//node/cluster/all_nodes",
-        "//node/cluster/commands",
-        "//node/cluster/driver",
-        "//node/cluster/migration",
-        "//node/cluster/pubsub",
-        "//node/cluster/serving",
-        "//node/cluster/shared",
-        "//node/cluster/single",
-        "//node/engine",
-        "//node/net",
-        "//node/persist",
-        "//node/replication",
     ],
 )

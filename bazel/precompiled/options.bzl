@@ -1,114 +1,101 @@
 """What a target needs to start each source with a precompiled header; see BUILD."""
 
+load("//bazel:optimisation.bzl", "COLD", "HOT", "ONCE")
+
 # The header of each package. The first matching prefix decides. A package cannot use a header that
 # depends on it. It recompiles whenever a file of its header changes, so only packages that include
-# node/engine/engine.h themselves use "engine" and the headers that extend it.
+# node/engine/engine.h themselves use "engine".
 _HEADERS = [
-    ("member", ("node/member", "node/app")),
-    ("headers", ("admin/cli/syntax",)),
-    ("tool", ("admin/service", "admin/session", "admin/cli")),
-    ("link", ("admin/load", "admin/view")),
-    ("admin", ("admin",)),
-    ("headers", ("node/cluster/link",)),
-    ("link", ("node/cluster/all_nodes", "node/cluster/control", "node/cluster/driver")),
+    ("headers", ("admin/cli/syntax", "node/cluster/link", "modules/sdk", "modules/runtime")),
+    ("link", ("admin", "node/cluster/all_nodes", "node/cluster/control", "node/cluster/driver")),
     ("link", ("node/cluster/offers", "node/cluster/pubsub")),
-    ("cluster", ("node/cluster/", "node/backup", "node/load")),
+    ("engine", ("node/member", "node/app", "node/cluster/", "node/backup", "node/load")),
     ("engine", ("node/dispatch", "node/commands", "node/persist", "node/replication")),
-    ("headers", ("modules/sdk", "modules/runtime")),
     ("engine", ("node/net", "node/process", "functions", "modules")),
     ("headers", ("",)),
 ]
 
-# The header that each one extends.
-_PARENTS = {
-    "engine": "headers",
-    "cluster": "engine",
-    "member": "cluster",
-    "link": "headers",
-    "admin": "link",
-    "tool": "admin",
-}
+# GCC stores the options of optimisation in a precompiled header, so each level needs its own.
+# HOTTEST has too few groups to repay that, and so have the tests that are not at ONCE.
+_LEVELS = [HOT, COLD, ONCE]
+_FOR_TESTS = ".tests"
 
-# Clang 19 crashes when it loads a header that extends one of these.
-_WITHOUT_GOOGLETEST = ["member", "tool"]
-
-_FOR_TESTS = "_for_tests"
-_PACKAGES = "external/installed_packages/status"
-
-def precompiled(with_googletest):
+def precompiled(level, with_googletest):
     """The `copts` and `deps` with which a target of the current package uses its header."""
+    if level not in _LEVELS:
+        return struct(copts = [], deps = [])
     names = [name for name, prefixes in _HEADERS if native.package_name().startswith(prefixes)]
-    chain = _chain(names[0])
-    if with_googletest and names[0] not in _WITHOUT_GOOGLETEST:
-        chain.insert(0, names[0] + _FOR_TESTS)
+    name = names[0] + (_FOR_TESTS if with_googletest and level == ONCE else "") + level.suffix
+
+    # Without -fpch-deps, Bazel would not learn which files the precompiled header has.
+    copts = ["-include", "bazel/precompiled/%s.h" % name, "-fpch-deps", "-Winvalid-pch"]
     return struct(
-        copts = select({"//bazel:alone": [], "//conditions:default": _copts(chain)}),
+        copts = select({"//bazel:not_precompiled": [], "//conditions:default": copts}),
         deps = select({
-            "//bazel:alone": [],
-            "//conditions:default": ["//bazel/precompiled:" + chain[0]],
+            "//bazel:not_precompiled": [],
+            "//conditions:default": ["//bazel/precompiled:" + name],
         }),
     )
 
-def precompiled_header(name, deps):
-    """Precompiles the source called `name`, and a second header that adds GoogleTest.
+def precompiled_header(name, deps = []):
+    """Precompiles headers.cc and the source called `name`, for each level and for tests.
 
     Args:
       name: the header.
       deps: the libraries of the files that it includes.
     """
-    _precompile(name, name + ".cc", deps, _chain(name)[1:])
-    if name not in _WITHOUT_GOOGLETEST:
-        _precompile(name + _FOR_TESTS, "test_headers.cc", ["@gtest"], _chain(name))
+    parts = depset([":system", "headers.cc", name + ".cc"]).to_list()
+    for level in _LEVELS:
+        _precompile(name + level.suffix, parts, deps, level)
+    for_tests = name + _FOR_TESTS + ONCE.suffix
+    _precompile(for_tests, parts + ["test_headers.cc"], deps + ["@gtest"], ONCE)
 
-def _chain(name):
-    """The header, and then all that it extends."""
-    chain = [name]
-    for _ in _PARENTS:
-        if chain[-1] in _PARENTS:
-            chain.append(_PARENTS[chain[-1]])
-    return chain
-
-# Bazel keeps the header current. Clang's own check would refuse it at another optimisation level.
-# Bazel must watch the whole chain, because a header can keep its bytes when one below it changes.
-def _copts(chain):
-    paths = ["$(BINDIR)/bazel/precompiled/%s.pch" % name for name in chain]
-    watched = ["-Xclang=-fdepfile-entry=" + path for path in paths]
-    return ["-include-pch", paths[0], "-Xclang=-fno-validate-pch"] + watched
-
-def _precompile(name, src, deps, extends):
+def _precompile(name, parts, deps, level):
     # bazel/changes does not follow a rule with this tag.
     _headers_of(name = name + "_inputs", libraries = deps, tags = ["headers-only"])
-    inputs = [name + "_inputs"] + extends[:1]
+    native.genrule(
+        name = name + "_text",
+        srcs = parts,
+        outs = [name + ".h"],
+        cmd = "cat $(SRCS) >$@",
+    )
+    native.genrule(
+        name = name + "_source",
+        outs = [name + ".cc"],
+        cmd = "echo '#include \"bazel/precompiled/%s.h\"' >$@" % name,
+    )
 
     # Compiled as any library is, so that it has the flags of its users. The object is the header.
     native.cc_library(
         name = name + "_object",
-        srcs = [src],
-        copts = [
-            "-xc++-header",
-            "-fpch-instantiate-templates",
-            "-Xclang=-fno-pch-timestamp",
-        ] + (_copts(extends) if extends else ["-Xclang=-fdepfile-entry=" + _PACKAGES]),
+        srcs = [name + ".cc"],
+        textual_hdrs = [name + ".h"],
+        copts = ["-xc++-header"] + level.copts,
         linkstatic = True,
         tags = ["manual"],
-        deps = inputs,
+        deps = [name + "_inputs"],
     )
     native.filegroup(
         name = name + "_object_file",
         srcs = [name + "_object"],
         output_group = "compilation_outputs",
+        tags = ["manual"],
     )
+
+    # GCC looks for x.h.gch beside x.h. The cache already has these 300 MB as the object.
     native.genrule(
         name = name + "_parsed",
         srcs = [name + "_object_file"],
-        outs = [name + ".pch"],
+        outs = [name + ".h.gch"],
         cmd = "cp $< $@",
+        tags = ["manual", "no-cache"],
     )
     native.cc_library(
         name = name,
-        textual_hdrs = [src, name + ".pch"],
+        textual_hdrs = [name + ".cc", name + ".h", name + ".h.gch"],
+        tags = ["manual"],
         visibility = ["//visibility:public"],
-        deps = inputs,
+        deps = [name + "_inputs"],
     )
 
 def _headers_of_impl(ctx):

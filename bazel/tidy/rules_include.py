@@ -151,8 +151,7 @@ _LIBRARIES = (
 # Headers that nobody includes, with the reason.
 _BANNED = {
     "regex": "<regex> is slow to build and to run",
-    "format": "libstdc++ 12 has no <format>: use absl::StrFormat",
-    "ranges": "clang-tidy 14 cannot read <ranges>",
+    "format": "<format> is slow to build: use absl::StrFormat",
     "bits/stdc++.h": "include what you use",
 }
 _BANNED_IN_HEADERS = {"iostream": "<iostream> in a header slows every file that includes it"}

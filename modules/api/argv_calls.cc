@@ -125,8 +125,12 @@ class ReplyReceiver {
 
 }  // namespace
 
-extern "C" int VM_CallArgv(RedisModuleCtx* ctx, RedisModuleString** argv, int argc, int flags,
-                           const ValkeyModuleReplyHandlers* handlers, void* data) {
+// GCC does not take the visibility from the declarations, which are outside this namespace.
+extern "C" [[gnu::visibility("default")]] int VM_CallArgv(RedisModuleCtx* ctx,
+                                                          RedisModuleString** argv, int argc,
+                                                          int flags,
+                                                          const ValkeyModuleReplyHandlers* handlers,
+                                                          void* data) {
   if (argc < 1 ||
       (handlers != nullptr && handlers->version != VALKEYMODULE_REPLY_HANDLERS_VERSION)) {
     errno = EINVAL;
@@ -149,12 +153,14 @@ extern "C" int VM_CallArgv(RedisModuleCtx* ctx, RedisModuleString** argv, int ar
   return refused ? REDISMODULE_ERR : REDISMODULE_OK;
 }
 
-extern "C" int VM_CallArgvAbort(ValkeyModuleCallArgvBlockedHandle* call) {
+extern "C" [[gnu::visibility("default")]] int VM_CallArgvAbort(
+    ValkeyModuleCallArgvBlockedHandle* call) {
   const bool aborted = TheModules().part<PromisePart>().Abort(*call, /*data=*/nullptr);
   return aborted ? REDISMODULE_OK : REDISMODULE_ERR;
 }
 
-extern "C" int VM_ReplyRaw(RedisModuleCtx* ctx, const char* bytes, size_t size) {
+extern "C" [[gnu::visibility("default")]] int VM_ReplyRaw(RedisModuleCtx* ctx, const char* bytes,
+                                                          size_t size) {
   if (node::Reply* reply = ctx->reply(); reply != nullptr) reply->Raw({bytes, size});
   return REDISMODULE_OK;
 }

@@ -10,6 +10,7 @@ slotmesh_module(
 slotmesh_module(
     name = "word_list",
     srcs = ["word_list.cc"],
+    copts = ["-std=c++20"],  # The oldest standard that slotmesh_module.hpp serves.
 )
 
 script_test(

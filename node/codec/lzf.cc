@@ -16,12 +16,12 @@ constexpr size_t kRunStep = 8;
 inline void RepeatOutput(char* to, size_t distance, size_t length, size_t room) {
   const char* const from = to - distance;
   if (distance >= kRunStep && length + kRunStep <= room) [[likely]] {
-#pragma clang loop vectorize(disable) interleave(disable) unroll(disable)
+#pragma GCC novector
     for (size_t i = 0; i < length; i += kRunStep) std::memcpy(to + i, from + i, kRunStep);
   } else if (distance == 1) {
     std::memset(to, *from, length);
   } else {
-#pragma clang loop vectorize(disable) interleave(disable) unroll(disable)
+#pragma GCC novector
     for (size_t i = 0; i < length; ++i) to[i] = from[i];
   }
 }
@@ -41,8 +41,7 @@ bool ExpandLzf(std::string_view packed, std::span<char> out) {
     if (kind == 0) {
       const size_t length = head + 1;
       if (left >= kLiteralsMax && room >= kLiteralsMax) [[likely]] {
-        // Clang would merge a plain memcpy with the one below into a call.
-        __builtin_memcpy_inline(to, in, kLiteralsMax);
+        std::memcpy(to, in, kLiteralsMax);
       } else if (length <= left && length <= room) {
         std::memcpy(to, in, length);
       } else {

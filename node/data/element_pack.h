@@ -158,9 +158,9 @@ class ElementPack {
 
   template <size_t kWord>
   static void CopyBothEnds(const void* from, size_t size, void* to) {
-    __builtin_memcpy_inline(to, from, kWord);
-    __builtin_memcpy_inline(static_cast<char*>(to) + size - kWord,
-                            static_cast<const char*>(from) + size - kWord, kWord);
+    std::memcpy(to, from, kWord);
+    std::memcpy(static_cast<char*>(to) + size - kWord,
+                static_cast<const char*>(from) + size - kWord, kWord);
   }
 
   // Copies `size` bytes and returns their end. Two overlapping words cover the usual elements in

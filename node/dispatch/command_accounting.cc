@@ -164,7 +164,7 @@ void CommandAccounting::LogSizes(CommandContext& ctx, Args args, uint64_t reply_
   // Counting digits costs more than this bound, which nearly all requests stay below.
   constexpr size_t kFramingMax = 32;
   size_t bound = kFramingMax;
-#pragma clang loop vectorize(disable)  // Most requests have two or three words.
+#pragma GCC novector  // Most requests have two or three words.
   for (const std::string_view word : args) bound += word.size() + kFramingMax;
   if (engine_.large_requests->Wants(static_cast<int64_t>(bound))) {
     Log(engine_.large_requests, ctx, args, static_cast<int64_t>(RequestLength(args)));

@@ -6,7 +6,7 @@
 #include "node/simd/kernels.h"
 
 #if defined(__SSE4_2__)
-// x86-64-v2 lacks AES and PCLMUL. Clang 14 cannot test for F16C. The kernels use none of them.
+// The kernels use no AES, PCLMUL or F16C, so a processor need not have them.
 #define HWY_DISABLE_PCLMUL_AES
 #define HWY_DISABLE_F16C
 #define HWY_DISABLED_TARGETS (~(HWY_SSE4 | HWY_AVX2 | HWY_AVX3))

@@ -19,7 +19,7 @@ using enum Aggregator;
 std::unique_ptr<Series> SeriesOf(const SampleMap& model) {
   auto series = std::make_unique<Series>();
   series->options.chunk_bytes = kChunkBytesMin;
-  for (const auto [time, value] : model) series->Put({time, value}, DuplicatePolicy::kBlock);
+  for (const auto& [time, value] : model) series->Put({time, value}, DuplicatePolicy::kBlock);
   return series;
 }
 
@@ -54,7 +54,7 @@ std::optional<double> Aggregate(Aggregator aggregator, std::vector<double> value
 Rows ExpectedRows(const SampleMap& model, const RangeQuery& query, Aggregator aggregator) {
   const auto duration = static_cast<int64_t>(query.buckets.duration);
   std::map<Timestamp, std::vector<double>> buckets;
-  for (const auto [time, value] : model) {
+  for (const auto& [time, value] : model) {
     const auto bounds = query.filter.values;
     if (!query.range.Contains(time) || (bounds && !(value >= bounds->min && value <= bounds->max)))
       continue;

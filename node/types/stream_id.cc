@@ -1,6 +1,7 @@
 #include "node/types/stream_id.h"
 
 #include <algorithm>
+#include <bit>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -38,14 +39,14 @@ StreamIdText::StreamIdText(StreamId id) {
 }
 
 void EncodeStreamId(StreamId id, char* out) {
-  const uint64_t parts[] = {__builtin_bswap64(id.ms), __builtin_bswap64(id.seq)};
+  const uint64_t parts[] = {std::byteswap(id.ms), std::byteswap(id.seq)};
   std::memcpy(out, parts, sizeof(parts));
 }
 
 StreamId DecodeStreamId(std::string_view bytes) {
   uint64_t parts[2];
   std::memcpy(parts, bytes.data(), sizeof(parts));
-  return {__builtin_bswap64(parts[0]), __builtin_bswap64(parts[1])};
+  return {std::byteswap(parts[0]), std::byteswap(parts[1])};
 }
 
 bool ParseStreamId(std::string_view word, StreamIdForm form, uint64_t missing_seq,

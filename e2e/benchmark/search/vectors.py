@@ -42,7 +42,7 @@ class _Hnswlib:
         if not os.path.isdir("/usr/include/hnswlib"):
             raise SystemExit("this benchmark needs Debian's package libhnswlib-dev")
         program = os.path.join(folder, "hnswlib_peer")
-        process.run(["clang++-19", "-std=c++20", "-O3", "-march=native", "-DNDEBUG", "-o", program,
+        process.run(["g++", "-std=c++23", "-O3", "-march=native", "-DNDEBUG", "-o", program,
                      Path(__file__).with_name("hnswlib_peer.cc")])
         numbers = (documents, _QUERIES, _DIMENSIONS, _COUNT, _LINKS, _EF_CONSTRUCTION)
         self._process = subprocess.Popen(

@@ -64,7 +64,9 @@ TEST(BigValueMove, AMoveGivenUpMidwayLeavesNothingAtTheTarget) {
       if (!world.control().RunOne()) world.Tick();
     }
     const bool walks = source.snapshots.running() > 0;
-    if (walks) EXPECT_EQ(client->Run("HSET {a}h field0 new"), ":0\r\n");
+    if (walks) {
+      EXPECT_EQ(client->Run("HSET {a}h field0 new"), ":0\r\n");
+    }
     for (uint32_t i = world.Below(3); i > 0; --i) world.control().RunOne();
     admin->Run("CLUSTER CANCELSLOTMIGRATIONS");
     ASSERT_TRUE(world.RunUntil([&] {

@@ -13,23 +13,13 @@ namespace {
 
 enum class Operation : uint8_t { kAdd, kMultiply, kPower };
 
-// The magnitudes of the factors fit 64 bits, and that of the product must too. To check all 128
-// bits, Clang would call __muloti4, which libgcc lacks on arm64.
-bool ProductOverflows(Integer a, Integer b, Integer* product) {
-  const auto magnitude = [](Integer n) { return static_cast<uint64_t>(n < 0 ? -n : n); };
-  uint64_t unused = 0;
-  if (__builtin_mul_overflow(magnitude(a), magnitude(b), &unused)) return true;
-  *product = a * b;
-  return false;
-}
-
 bool Overflows(Integer a, Operation operation, Integer b, Integer* result) {
   if (operation == Operation::kAdd) return __builtin_add_overflow(a, b, result);
-  if (operation == Operation::kMultiply) return ProductOverflows(a, b, result);
+  if (operation == Operation::kMultiply) return __builtin_mul_overflow(a, b, result);
   // Exponentiation by squaring. The last square is skipped, because it could overflow unused.
   for (*result = 1; b > 0; b /= 2) {
-    if (b % 2 == 1 && ProductOverflows(*result, a, result)) return true;
-    if (b > 1 && ProductOverflows(a, a, &a)) return true;
+    if (b % 2 == 1 && __builtin_mul_overflow(*result, a, result)) return true;
+    if (b > 1 && __builtin_mul_overflow(a, a, &a)) return true;
   }
   return b < 0;  // A negative exponent counts as an overflow.
 }

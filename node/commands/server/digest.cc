@@ -14,10 +14,13 @@ static_assert(Digest::kSize == SHA_DIGEST_LENGTH);
 DigestBytes HashOf(std::string_view bytes) {
   DigestBytes hash;
   // SHA1() would look the algorithm up in each call, which takes longer than a short text's hash.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
   SHA_CTX context;
   SHA1_Init(&context);
   SHA1_Update(&context, bytes.data(), bytes.size());
   SHA1_Final(hash.data(), &context);
+#pragma GCC diagnostic pop
   return hash;
 }
 

@@ -18,7 +18,7 @@ bool RequestTally::Add(const AuditedRequest& request, absl::Time now) {
     return false;
   }
   const bool listed = tally.listed++ < kListedMax;
-  (listed ? ready_.emplace_back() : tally.rest) = {
+  (listed ? ready_.emplace_back() : tally.rest) = admin::ClusterEvent{
       .time = now,
       .kind = admin::EventKind::kRequest,
       .text = EventText(listed ? request.text : command),

@@ -10,7 +10,7 @@ namespace slotmesh::node::timeseries {
 
 Exact ExactOf(const SampleMap& model, TimeRange range) {
   Exact exact;
-  for (const auto [time, value] : model) {
+  for (const auto& [time, value] : model) {
     if (range.Contains(time)) exact.emplace_back(time, std::bit_cast<uint64_t>(value));
   }
   return exact;
