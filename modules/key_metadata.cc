@@ -141,7 +141,7 @@ bool MetadataClasses::in_use() const {
 absl::StatusOr<std::unique_ptr<node::KeyMetadata>> MetadataClasses::Load(
     node::RdbReader& reader) const {
   std::unique_ptr<KeyMetadata> metadata;
-  const absl::Status status = node::ReadKeyMetadata(reader, [&](node::MetadataClass encoded) {
+  absl::Status status = node::ReadKeyMetadata(reader, [&](node::MetadataClass encoded) {
     const std::shared_ptr<MetadataClass> of = FindByName(encoded.name());
     if (of == nullptr || of->config.rdb_load == nullptr) {
       return node::DropMetadataItems(reader, encoded);

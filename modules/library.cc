@@ -39,7 +39,7 @@ bool IsLibraryLoaded(const std::string& soname) {
 std::optional<std::string> LoadForGood(const MemoryLibrary& library) {
   const int file = CreateLibraryFile(library);
   if (file < 0) return std::nullopt;
-  const std::string path = PathOfLibraryFile(file);
+  std::string path = PathOfLibraryFile(file);
   if (dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL) != nullptr) return path;
   close(file);
   return std::nullopt;

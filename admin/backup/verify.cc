@@ -41,7 +41,7 @@ absl::StatusOr<std::string> ConsumeDigest(const Workbench& bench,
   std::remove(path->c_str());
   if (!keys.ok()) return keys.status();
   node::Digest all;
-  const absl::Status read = keys->ForEach([&](const SavedKeys::Key& key) {
+  absl::Status read = keys->ForEach([&](const SavedKeys::Key& key) {
     node::Digest one;
     one.Mix(absl::StrCat(key.whole != nullptr ? key.whole->slot : key.database, " ",
                          key.entry.expiry()));

@@ -28,6 +28,7 @@ class CompletionTest : public CliTest {
         << out_ << "slotmesh() { echo \"$*\" > asked; printf '%s\\n' h:7000 h:7001 abcd; }\n"
         << "COMP_WORDS=(slotmesh " << words << "); COMP_CWORD=$((${#COMP_WORDS[@]} - 1))\n"
         << "_slotmesh; printf '%s\\n' \"${COMPREPLY[@]}\" | sort | tr '\\n' '|' > reply\n";
+    // NOLINTNEXTLINE(bugprone-command-processor): the script under test needs a shell.
     EXPECT_EQ(std::system(absl::StrCat("cd '", folder_, "' && bash script 2> errors").c_str()), 0);
     EXPECT_EQ(Read("errors"), "");
     return Read("reply");

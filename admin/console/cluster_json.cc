@@ -104,6 +104,7 @@ Json ShardJson(const ClusterView& view, const slots::ShardInfo& shard) {
   if (const slots::NodeInfo* const primary = view.map->PrimaryOf(shard))
     members.push_back(MemberJson(view, *primary, "primary"));
   std::vector<const slots::NodeInfo*> replicas;
+  replicas.reserve(shard.replicas.size());
   for (const slots::NodeId& id : shard.replicas) replicas.push_back(view.map->FindNode(id));
   std::ranges::sort(replicas, {}, [](const slots::NodeInfo* one) { return AddressOf(*one); });
   for (const slots::NodeInfo* const replica : replicas) {

@@ -79,6 +79,7 @@ class Model {
 
   std::vector<int> HashSlots() const {
     std::vector<int> counts;
+    counts.reserve(data_.shards.size());
     for (const auto& shard : data_.shards) counts.push_back(shard.slots.HashSlots().count());
     return counts;
   }

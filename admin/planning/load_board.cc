@@ -80,6 +80,7 @@ void LoadBoard::FindLevel() {
   std::vector<double> costs;
   std::vector<double> weights;
   double rest_weight = 0;
+  costs.reserve(items_.size());
   for (const Item& item : items_) costs.push_back(item.cost);
   for (const Bin& bin : bins_) {
     if (bin.weight > 0) weights.push_back(bin.weight);

@@ -200,6 +200,7 @@ TEST(RolePlanModel, SmallCasesMatchASearchOfAllPlacements) {
 std::string Formed(const std::string& machines, int replicas, size_t with_data = 0) {
   RoleLayout layout = LayoutOfText(machines);
   std::vector<Founder> nodes;
+  nodes.reserve(layout.places.size());
   for (const Place& place : layout.places) nodes.push_back({place, nodes.size() < with_data});
   const auto shards = PlanFirstRoles(nodes, replicas);
   if (!shards.ok()) return std::string(shards.status().message());
@@ -222,6 +223,7 @@ TEST(FirstRoles, ZonesCountAmongDifferentMachines) {
 
 TEST(FirstRoles, EachShardGetsOneStandbyInAnyOrder) {
   std::vector<Founder> nodes;
+  nodes.reserve(9);
   for (uint32_t i = 0; i < 9; ++i)
     nodes.push_back({{.machine = i + 1, .zone = i < 6 ? 1 + i % 3 : i, .standby = i >= 6}});
   const auto is_standby = [&](size_t node) { return nodes[node].place.standby; };

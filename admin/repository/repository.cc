@@ -65,11 +65,11 @@ absl::StatusOr<Repository> Repository::OpenIn(StoreOpener open_store,
                                               const std::string& new_id) {
   ASSIGN_OR_RETURN(std::unique_ptr<ObjectStore> store, open_store());
   Repository repository(std::move(open_store), std::move(store), {new_id, key});
-  const absl::Status head = repository.AdoptIdOf(kRepositoryObject);
+  absl::Status head = repository.AdoptIdOf(kRepositoryObject);
   if (head.ok()) return IfListed(std::move(repository));
   // A flipped bit may also look like another key or format.
   if (!IsFaultOfObject(head) && !absl::IsFailedPrecondition(head)) return head;
-  const absl::Status other = repository.AdoptIdOfAnyObject();
+  absl::Status other = repository.AdoptIdOfAnyObject();
   const bool empty = absl::IsNotFound(head) && absl::IsNotFound(other);
   if (!other.ok() && !empty) return absl::IsNotFound(head) ? other : head;
   if (empty && new_id.empty()) return other;

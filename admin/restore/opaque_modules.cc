@@ -93,7 +93,7 @@ absl::StatusOr<node::Object*> OpaqueModules::Load(node::RdbReader& reader) {
   static const OpaqueType kType;
   const size_t begin = reader.position();
   uint64_t id = 0;
-  const absl::Status read = reader.Length(&id) ? node::SkipMetadataItems(reader) : reader.status();
+  absl::Status read = reader.Length(&id) ? node::SkipMetadataItems(reader) : reader.status();
   if (!read.ok()) return read;
   return new OpaqueValue(kType, reader.Since(begin));
 }
@@ -101,7 +101,7 @@ absl::StatusOr<node::Object*> OpaqueModules::Load(node::RdbReader& reader) {
 absl::StatusOr<std::unique_ptr<node::KeyMetadata>> OpaqueModules::LoadKeyMetadata(
     node::RdbReader& reader) {
   const size_t begin = reader.position();
-  const absl::Status read = node::ReadKeyMetadata(
+  absl::Status read = node::ReadKeyMetadata(
       reader, [&](node::MetadataClass) { return node::SkipMetadataItems(reader); });
   if (!read.ok()) return read;
   return std::make_unique<OpaqueMetadata>(reader.Since(begin));

@@ -118,6 +118,7 @@ absl::StatusOr<HostPort> WithoutMember(std::vector<Candidate> candidates,
                                        const ConnectOptions& options) {
   const auto outsider = std::ranges::find_if(candidates, &Candidate::is_outsider);
   if (outsider == candidates.end()) return NoneAnswers(candidates);
+  // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): erase_if moves the original.
   const Candidate first = *outsider;
   std::erase_if(candidates,
                 [](const Candidate& one) { return one.is_outsider || IsUnreachable(one.answer); });

@@ -27,7 +27,7 @@ class ProfileTest : public testing::Test {
     const auto getenv = [this](const char* name) -> std::optional<std::string> {
       return variables_[name];
     };
-    const absl::Status status = CompleteOptions(profile, {.getenv = getenv}, &typed);
+    absl::Status status = CompleteOptions(profile, {.getenv = getenv}, &typed);
     if (!status.ok()) return status;
     return typed;
   }

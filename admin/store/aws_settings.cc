@@ -32,7 +32,7 @@ absl::StatusOr<AwsFile> ReadAwsFile(const std::string& path, AwsFile::Kind kind,
   if (access(path.c_str(), F_OK) != 0) return AwsFile();
   const absl::StatusOr<std::string> text = ReadSmallFile(path, kAwsFileKilobytesMax);
   if (text.ok()) return AwsFile::Parse(*text, kind);
-  const absl::Status error =
+  absl::Status error =
       absl::InvalidArgumentError(StrCat("cannot use ", path, ": ", text.status().message()));
   if (access(path.c_str(), R_OK) == 0) return error;
   readable->Update(error);

@@ -86,7 +86,7 @@ absl::Status S3Store::Put(const std::string& name, std::string_view bytes) {
 
 // The 404 of a HEAD has no body, so it could also mean a missing bucket or a failing gateway.
 absl::StatusOr<bool> S3Store::Has(const std::string& name) {
-  const absl::Status status =
+  absl::Status status =
       Call({.key = KeyOf(name), .headers = {{"range", "bytes=0-0"}}}, name).status();
   if (absl::IsNotFound(status)) return false;
   const bool empty_or_archived = absl::IsOutOfRange(status) || absl::IsDataLoss(status);

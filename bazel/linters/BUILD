@@ -8,6 +8,7 @@ python_test(
     size = "small",
     srcs = [
         "checks.py",
+        "precompiled.py",
         "selection.py",
         "tools.py",
         "//bazel/common",

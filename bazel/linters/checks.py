@@ -12,6 +12,7 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+import precompiled
 import tools
 from selection import INCLUDE_FOLDERS, Includes, Language, is_test, language_of
 from source_groups import group_of
@@ -43,6 +44,8 @@ class Check:
     command: tuple[str, ...]
     # All project files that decide the result. Empty if the result is not cached.
     inputs: tuple[str, ...] = ()
+    # Sources that only include libraries. clang-tidy gets them as a precompiled header.
+    prelude: tuple[str, ...] = ()
 
 
 def is_affected(check: Check, changed: set[str]) -> bool:
@@ -111,7 +114,8 @@ def _clang_tidy_checks(root: Path, files: dict[Language | None, list[str]]) -> I
             options = ("--quiet", "--config-file=.clang-tidy", f"--header-filter=(^|/)({pattern})$")
             compiler = (*flags, *_COMPILER_FLAGS, f"--gcc-install-dir={_gcc_folder()}")
             command = (_CLANG_TIDY, *options, source, "--", *compiler)
-            yield Check("clang-tidy", paths, command, (".clang-tidy", *sorted(closure)))
+            prelude = precompiled.sources_for(root, group[0]) if language == Language.CXX else ()
+            yield Check("clang-tidy", paths, command, (".clang-tidy", *sorted(closure)), prelude)
 
 
 @functools.cache
@@ -151,6 +155,9 @@ def _command_line(check: Check) -> Iterator[list[str]]:
 def _execute(root: Path, check: Check) -> subprocess.CompletedProcess[str]:
     environment = {**os.environ, "NODE_PATH": str(tools.node_modules())}
     with _command_line(check) as command:
+        if check.prelude:
+            flags = check.command[check.command.index("--") + 1 :]
+            command += ["-include-pch", precompiled.header(root, check.prelude, flags)]
         return subprocess.run(
             command, cwd=root, env=environment, capture_output=True, text=True, check=False
         )

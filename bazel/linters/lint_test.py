@@ -163,6 +163,21 @@ class Linters(Tree):
         for check in re.findall(r"// (\S+)", _FINDINGS):
             self.assertIn(f"[{check},", "".join(grouped))
 
+    def test_clang_tidy_finds_the_same_with_a_precompiled_header(self) -> None:
+        _needs("clang-tidy-22")
+        self.write("b.cc", _FINDINGS)
+        plain = self.failures("clang-tidy")
+        self.write("bazel/precompiled/headers.cc", "#include <string>\n#include <vector>\n")
+        self.assertEqual(self.failures("clang-tidy"), plain)
+        self.write("b.cc", "std::string Name();\n")  # Only that header declares the type.
+        self.assertEqual(self.failures("clang-tidy"), "")
+
+    def test_clang_tidy_checks_lock_annotations(self) -> None:
+        _needs("clang-tidy-22")
+        text = 'struct [[clang::capability("mutex")]] M {} m;\n'
+        text += "int a __attribute__((guarded_by(m)));\n"
+        self.assert_finds("clang-tidy", "a.cc", text, text + "void F() { a = 1; }", "holding mutex")
+
     def test_clang_tidy_reads_a_lone_header_as_cxx23(self) -> None:
         _needs("clang-tidy-22")
         self.write("old/a.h", "struct A { void Use(this A& self); };\n")
@@ -219,7 +234,7 @@ class Cache(Tree):
         """Lints the tree and returns how often clang-tidy read a file."""
         with mock.patch.object(checks.subprocess, "run", wraps=checks.subprocess.run) as run:
             self.failures("clang-tidy")
-        return sum("--version" not in call.args[0] for call in run.call_args_list)
+        return sum("--quiet" in call.args[0] for call in run.call_args_list)
 
     def test_pass_holds_until_an_input_changes(self) -> None:
         _needs("clang-tidy-22")

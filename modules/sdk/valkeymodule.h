@@ -53,7 +53,7 @@ SLOTMESH_MODULE_EVENT(CommandResultACLRejected, COMMAND_RESULT_ACL_REJECTED);
 // REQUIRES: called first in ValkeyModule_OnLoad, with its context.
 __attribute__((unused)) static int ValkeyModule_Init(RedisModuleCtx* ctx, const char* name,
                                                      int version, int api_version) {
-  RedisModule_GetApi = *(RedisModuleGetApiFunc*)(void*)ctx;
+  RedisModule_GetApi = *(RedisModuleGetApiFunc*)(void*)ctx;  // NOLINT: C has no other cast.
 #define SLOTMESH_MODULE_FUNCTION(result, name, parameters, checks) \
   (void)RedisModule_GetApi("ValkeyModule_" #name, (void*)&RedisModule_##name);
 #include "api.inc"

@@ -31,7 +31,7 @@ int Runtime(RedisModuleCtx* ctx, RedisModuleString**, int) {
     text << "a text that is too long for a short string: " << 1.5;
     throw std::runtime_error(text.str());
   } catch (const std::exception& error) {
-    std::cout << error.what() << std::endl;
+    std::cout << error.what() << '\n' << std::flush;
     return RedisModule_ReplyWithCString(ctx, error.what());
   }
 }

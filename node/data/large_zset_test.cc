@@ -124,6 +124,7 @@ TEST(LargeZset, IntegersInAnyOrderCanBeAddedAtOnceUnlessOneIsRepeated) {
   std::mt19937_64 random(1);
   for (const int64_t count : {1, 128, 129, 4097, int{IntegerScores::kSizeMax}}) {
     std::vector<IntegerScore::Row> members;
+    members.reserve(count);
     for (int64_t i = 0; i < count; ++i)
       members.push_back(IntegerScore{i, LargeZsetScore(random)}.row());
     LargeZset zset(1);

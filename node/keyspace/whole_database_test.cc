@@ -142,6 +142,7 @@ TEST_F(WholeDatabaseTest, ValuesThatWereFoundTogetherAreCountedWhenTheyChangeLat
   for (size_t round = 0; round < 4 * ByteAccount::kKeptOpen; ++round) {
     for (size_t i = 0; i < round; ++i) Set(kFirst, "other" + std::to_string(i));
     std::vector<List*> lists;
+    lists.reserve(ByteAccount::kKeptOpen);
     for (size_t i = 0; i < ByteAccount::kKeptOpen; ++i) {
       lists.push_back(&FindOrCreate<List>(db, KeyOf(keyspace_, std::to_string(i))));
     }

@@ -29,7 +29,7 @@ bool KnowsItsReplicas(const ClusterPicture& picture, const ledger::NodeBoot& sel
 
 absl::StatusOr<AcceptEmptyDecision> DecideAcceptEmpty(const ClusterPicture& picture,
                                                       const AcceptEmptyRequest& request) {
-  const AcceptEmptyDecision serve{.accepts_data = true};
+  AcceptEmptyDecision serve{.accepts_data = true};
   if (!picture.data_missing || request.loading || request.accept_data_loss) return serve;
   const slots::ShardInfo& shard = *picture.map->ShardOf(request.self);
   const ReplicaCopies copies = SurveyReplicas(picture, shard);

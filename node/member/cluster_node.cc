@@ -32,7 +32,7 @@ gossip::StoredPosition StoredPositionOf(const AofLoaded& aof) {
 absl::StatusOr<std::unique_ptr<ClusterNode>> ClusterNode::Start(
     const MemberEnvironment& environment) {
   std::unique_ptr<ClusterNode> node(new ClusterNode(environment));
-  const absl::Status status = node->Open();
+  absl::Status status = node->Open();
   if (!status.ok()) return status;
   return node;
 }

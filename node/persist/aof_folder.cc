@@ -97,8 +97,8 @@ absl::Status AofFolder::Write(const AofManifest& manifest) const {
 
 absl::StatusOr<std::string> AofFolder::CopyManifest() const {
   ASSIGN_OR_RETURN(const AofManifest manifest, Read());
-  const std::string path = StrCat(manifest_path(), ".old");
-  const absl::Status written = WriteTo(path, manifest);
+  std::string path = StrCat(manifest_path(), ".old");
+  absl::Status written = WriteTo(path, manifest);
   if (!written.ok()) return written;
   return path;
 }
@@ -185,11 +185,11 @@ absl::StatusOr<bool> AofFolder::AdoptSingleFile() const {
     if (!moves) return false;
   } else {
     if (!Exists(single)) return absl::NotFoundError("no append-only file");
-    const absl::Status made = Make();
+    absl::Status made = Make();
     if (!made.ok()) return made;
     AofManifest manifest;
     manifest.base = AofFile{single, 1};
-    const absl::Status written = Write(manifest);
+    absl::Status written = Write(manifest);
     if (!written.ok()) return written;
   }
   if (std::rename(single.c_str(), Path(single).c_str()) != 0) {

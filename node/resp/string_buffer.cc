@@ -16,8 +16,8 @@ StringBuffer::Reference StringBuffer::New(size_t capacity, bool zero) {
 
 void StringBuffer::Reallocate(Reference& buffer, size_t capacity) {
   CHECK(!buffer->pinned());
-  void* memory = buffer.release();
-  memory = std::realloc(memory, sizeof(StringBuffer) + capacity);
+  void* const old = buffer.release();
+  void* const memory = std::realloc(old, sizeof(StringBuffer) + capacity);
   CHECK(memory != nullptr);
   buffer.reset(new (memory) StringBuffer(capacity));
 }

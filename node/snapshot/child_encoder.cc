@@ -14,6 +14,7 @@
 #include <fstream>
 #include <utility>
 
+#include "absl/strings/numbers.h"
 #include "slots/base/strings.h"
 
 namespace slotmesh::node {
@@ -55,7 +56,8 @@ bool HoldsLock(const std::filesystem::path& fdinfo) {
 void CloseSocketsAndLocks() {
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fdinfo", ignored)) {
-    const int descriptor = std::atoi(entry.path().filename().c_str());
+    int descriptor = 0;
+    if (!absl::SimpleAtoi(entry.path().filename().native(), &descriptor)) continue;
     struct stat about;
     if (descriptor <= STDERR_FILENO || fstat(descriptor, &about) != 0) continue;
     if (S_ISSOCK(about.st_mode) || HoldsLock(entry.path())) close(descriptor);

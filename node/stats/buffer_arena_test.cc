@@ -38,7 +38,7 @@ class BufferArenaTest : public testing::Test {
 };
 
 TEST_F(BufferArenaTest, MeasuresTheBuffersOfAnAdoptedThreadUntilAnyThreadFreesThem) {
-  const std::string of_this_thread(1 << 20, 'x');
+  [[maybe_unused]] const std::string of_this_thread(1 << 20, 'x');
   AllocateAdopted(3, 80 << 10);
   AllocateAdopted(1, 8 << 20);
   EXPECT_EQ(gauge_.bus_buffers().bytes(), 0U);

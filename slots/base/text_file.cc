@@ -19,7 +19,7 @@ absl::StatusOr<std::string> ReadSmallFile(const std::string& path, size_t kiloby
   text.resize(static_cast<size_t>(file.gcount()));
   if (text.size() > bytes_max)
     return absl::InvalidArgumentError("it exceeds " + std::to_string(kilobytes_max) + " kB");
-  const absl::Status encoding = CheckTextEncoding(text);
+  absl::Status encoding = CheckTextEncoding(text);
   if (!encoding.ok()) return encoding;
   return text;
 }

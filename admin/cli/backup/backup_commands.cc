@@ -133,7 +133,7 @@ absl::StatusOr<Recording::Settings> RecordingSettings(const Invocation& cli,
   set("backup-target", PathForNodes(store.target));
   set("backup-rate-limit", args.rate_limit.empty() ? "" : absl::StrCat(rate));
   set("backup-key-file", PathForNodes(args.unpack.repository.key_file));
-  const absl::Status added = AddS3Directives(store, current, changes, cli.environment, &settings);
+  absl::Status added = AddS3Directives(store, current, changes, cli.environment, &settings);
   if (!added.ok()) return added;
   return settings;
 }

@@ -45,13 +45,13 @@ struct InitArguments {
 absl::StatusOr<setup::ClusterFolder> ChooseClusterFolder(const InitArguments& args,
                                                          const CliEnvironment& environment) {
   std::error_code ignored;
-  const setup::ClusterFolder named(
+  setup::ClusterFolder named(
       std::filesystem::absolute(args.directory.empty() ? args.name : args.directory, ignored)
           .lexically_normal());
   const std::string profile = ProfilePath(args.name, environment);
   if (!std::filesystem::exists(profile, ignored)) return named;
   ASSIGN_OR_RETURN(OptionValues values, ReadProfile(args.name, environment));
-  const setup::ClusterFolder known(values["folder"]);
+  setup::ClusterFolder known(values["folder"]);
   if (!known.path().empty()) {
     if (!known.HasInventory()) return named;
     if (args.directory.empty() && !named.HasInventory()) return known;
@@ -155,6 +155,7 @@ class InitRun {
     cluster().set_replica_user(values["masteruser"]);
     cluster().set_replica_password(values["masterauth"]);
     std::vector<std::string> users;
+    users.reserve(listing.elements.size());
     for (const node::ReplyValue& line : listing.elements) users.push_back(line.text);
     setup::AdoptUsers(users, &cluster());
     live_ = members.status();

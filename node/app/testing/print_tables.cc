@@ -132,7 +132,7 @@ class SilentLog : public Log {
 absl::StatusOr<Json> CommandRows() {
   StopSignals::Block();
   ConfigStore settings;
-  const absl::Status loaded = settings.LoadText("port 0\nhttp-port -1\nunixsocket socket\n", "");
+  absl::Status loaded = settings.LoadText("port 0\nhttp-port -1\nunixsocket socket\n", "");
   if (!loaded.ok()) return loaded;
   SilentLog log;
   SystemClock clock;

@@ -30,7 +30,7 @@ absl::StatusOr<ConfigMessage> DecodeConfigMessage(std::string_view bytes) {
   for (uint64_t i = 0; i < count && reader.ok(); ++i) {
     message.changes.emplace_back(reader.GetBlob(bytes.size()));
   }
-  const absl::Status status = reader.Finish("message about the shared configuration");
+  absl::Status status = reader.Finish("message about the shared configuration");
   if (!status.ok()) return status;
   return message;
 }

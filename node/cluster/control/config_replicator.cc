@@ -254,7 +254,7 @@ void ConfigReplicator::ReplaceLostState(const Own& own, Ready* ready, ControlOut
 
 absl::StatusOr<ConfigReplicator::Progress> ConfigReplicator::Step(const Own& own,
                                                                   ControlOutput* out) {
-  const absl::Status followed = Follow(own, out);
+  absl::Status followed = Follow(own, out);
   if (!followed.ok()) return followed;
   Progress progress;
   if (state_ != reported_) {

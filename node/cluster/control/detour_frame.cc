@@ -30,7 +30,7 @@ absl::StatusOr<DetourFrame> DecodeDetourFrame(std::string_view bytes) {
   if (frame.kind != bus::FrameKind::kGossip && frame.kind != bus::FrameKind::kLedger) {
     reader.Fail("the kind takes no detour");
   }
-  const absl::Status status = reader.Finish("detour");
+  absl::Status status = reader.Finish("detour");
   if (!status.ok()) return status;
   return frame;
 }

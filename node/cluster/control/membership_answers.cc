@@ -57,7 +57,7 @@ absl::StatusOr<std::string> MembershipMachine::AnswerMeet(absl::Time now,
   } else {
     ++meets_received_;
   }
-  const absl::Status accepted = join_.Meet(request.address, request.only_follow, now);
+  absl::Status accepted = join_.Meet(request.address, request.only_follow, now);
   if (!accepted.ok()) return accepted;
   return std::string();
 }

@@ -43,7 +43,7 @@ absl::StatusOr<RecoveryRequest> DecodeRecoveryRequest(std::string_view bytes) {
   ReadVersion(reader);
   RecoveryRequest request;
   reader(request.node, request.log);
-  const absl::Status status = reader.Finish("recovery request");
+  absl::Status status = reader.Finish("recovery request");
   if (!status.ok()) return status;
   return request;
 }
@@ -57,7 +57,7 @@ absl::StatusOr<StandingAnswer> DecodeStandingAnswer(std::string_view bytes) {
     ledger::Server& voter = answer.standing.voters.emplace_back();
     reader(voter.id, voter.node);
   }
-  const absl::Status status = reader.Finish("standing");
+  absl::Status status = reader.Finish("standing");
   if (!status.ok()) return status;
   return answer;
 }

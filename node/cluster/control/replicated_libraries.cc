@@ -44,8 +44,7 @@ absl::StatusOr<ReplicatedLibraries::Progress> ReplicatedLibraries::Step(const Co
                                                                         ControlOutput* out) {
   const std::shared_ptr<const LibraryTexts> before = texts();
   LibraryReplicator::Output done;
-  const absl::Status status =
-      replicator_.Step(ReplicatorInputOf(facts), facts.now, &last_ask_, &done);
+  absl::Status status = replicator_.Step(ReplicatorInputOf(facts), facts.now, &last_ask_, &done);
   if (!status.ok()) return status;
   for (LibraryReplicator::Ask& ask : done.asks) {
     out->asks.push_back(

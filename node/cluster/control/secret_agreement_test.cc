@@ -484,7 +484,7 @@ void SecretAgreementSim::RunFaults() {
       case 2:
         host.wanted = !host.wanted;
         break;
-      case 3:
+      default:
         if (random_() % 4 == 0) Start(random_() % hosts_.size());
         break;
     }

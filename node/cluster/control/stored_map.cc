@@ -79,6 +79,7 @@ absl::Time StoredMap::LastHeard(const slots::NodeId& node) const {
 
 const ledger::View& StoredMap::NewestCommitted(const slots::LogId& log,
                                                const ledger::View& current) const {
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): callers pass a view that they keep.
   return committed_ != nullptr && committed_->map.version.log == log ? *committed_ : current;
 }
 

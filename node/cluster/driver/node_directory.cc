@@ -40,7 +40,7 @@ absl::StatusOr<std::unique_ptr<NodeDirectory>> NodeDirectory::Open(const Options
   absl::StatusOr<std::unique_ptr<ledger::LogDisk>> disk = ledger::OpenLogDisk(folders.ledger);
   if (!disk.ok()) return disk.status();
   directory->ledger_disk_ = *std::move(disk);
-  const absl::Status status = directory->OpenNodesConf(options, log);
+  absl::Status status = directory->OpenNodesConf(options, log);
   if (!status.ok()) return status;
   disk = ledger::OpenLogDisk(folders.libraries);
   if (!disk.ok()) return disk.status();

@@ -72,7 +72,7 @@ absl::Status IsUnreadable(const std::string& name, std::string_view reason, bool
 
 absl::StatusOr<NodesConfAtStart> PrepareNodesConf(ledger::LogDisk& folder, const std::string& name,
                                                   bool has_ledger) {
-  const absl::Status record = folder.Read(RecordFileOf(name)).status();
+  absl::Status record = folder.Read(RecordFileOf(name)).status();
   if (!record.ok() && !absl::IsNotFound(record)) return record;
   const bool has_record = record.ok();
   absl::StatusOr<std::string> text = folder.Read(name);

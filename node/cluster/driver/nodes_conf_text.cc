@@ -139,7 +139,7 @@ void AppendLine(const NodesConfContent& content, const slots::NodeInfo& node, st
 }  // namespace
 
 absl::StatusOr<ParsedNodesConf> ParseNodesConf(std::string_view text) {
-  const absl::Status encoding = CheckTextEncoding(text);
+  absl::Status encoding = CheckTextEncoding(text);
   if (!encoding.ok()) return encoding;
   if (std::any_of(text.begin(), text.end(), IsBinary)) {
     return absl::InvalidArgumentError("the file is not text");

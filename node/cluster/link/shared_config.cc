@@ -51,7 +51,7 @@ absl::StatusOr<ConfigChange> DecodeConfigChange(std::string_view bytes) {
     record.value = reader.GetBlob(kSharedConfigBytesMax);
     reader(record.changed_ms, record.request);
   }
-  const absl::Status status = reader.Finish("change of the shared configuration");
+  absl::Status status = reader.Finish("change of the shared configuration");
   if (!status.ok()) return status;
   return change;
 }

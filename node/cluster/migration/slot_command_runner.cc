@@ -45,7 +45,7 @@ absl::StatusOr<bool> SlotCommandRunner::Take(Args words) {
     absl::StatusOr<bool> taken = TakeCluster(words);
     if (!taken.ok() || *taken) return taken;
   } else if (length == kTrim.size() && EqualsIgnoreCase(words[0], kTrim)) {
-    const absl::Status status = Trim(words);
+    absl::Status status = Trim(words);
     if (!status.ok()) return status;
     return true;
   }
@@ -55,7 +55,7 @@ absl::StatusOr<bool> SlotCommandRunner::Take(Args words) {
 
 absl::StatusOr<bool> SlotCommandRunner::TakeCluster(Args words) {
   if (EqualsIgnoreCase(words[1], "syncslots")) {
-    const absl::Status status = Sync(words);
+    absl::Status status = Sync(words);
     if (!status.ok()) return status;
     return true;
   }
@@ -68,7 +68,7 @@ absl::StatusOr<bool> SlotCommandRunner::TakeCluster(Args words) {
   }
   if (!EqualsIgnoreCase(words[1], "staged")) return false;
   Settle();
-  const absl::Status status = RunStagedCommand(words, staged_);
+  absl::Status status = RunStagedCommand(words, staged_);
   if (!status.ok()) return status;
   return true;
 }

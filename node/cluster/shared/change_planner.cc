@@ -384,7 +384,7 @@ void ChangePlanner::NoteHiddenUsers() {
 }
 
 absl::StatusOr<PlannedChange> ChangePlanner::Finish() {
-  const absl::Status safe = CheckLockout(input_.engine, before_, draft_, input_.has_replicas);
+  absl::Status safe = CheckLockout(input_.engine, before_, draft_, input_.has_replicas);
   if (!safe.ok()) return safe;
   if (planned_.clears) return std::move(planned_);
   const auto is_role = [](const ConfigRecord& record) {
@@ -420,7 +420,7 @@ absl::StatusOr<PlannedChange> PlanChange(const PlanningInput& input,
                                          std::span<const SharedEdit> edits) {
   ChangePlanner planner(input);
   for (const SharedEdit& edit : edits) {
-    const absl::Status added = planner.Add(edit);
+    absl::Status added = planner.Add(edit);
     if (!added.ok()) return added;
   }
   return planner.Finish();

@@ -69,6 +69,7 @@ Round::Round(CallRouter& router, ScheduledTask& task, QueryMemory::Account& memo
   router_.rounds_[id_] = this;
 }
 
+// NOLINTNEXTLINE(bugprone-exception-escape): std::visit throws only for a valueless variant.
 Round::~Round() {
   router_.rounds_.erase(id_);
   Perform(coverage_.Abandon(), 0);

@@ -157,6 +157,7 @@ Task Matcher::ApplyFilter() {
     const Snapshot::SegmentView& view = snapshot_.segments()[number];
     if (view.segment == nullptr) continue;
     std::vector<const Bitmap*> in_range;
+    in_range.reserve(query_.range_count());
     for (size_t i = 0; i < query_.range_count(); ++i)
       in_range.push_back(&vector_matches_[i].docs.segment(number));
     SegmentFilter filter(runner_, plan_, view, std::move(in_range));

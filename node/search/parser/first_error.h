@@ -4,6 +4,7 @@
 #define SLOTMESH_NODE_SEARCH_PARSER_FIRST_ERROR_H_
 
 #include <string_view>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "slots/base/strings.h"
@@ -16,6 +17,7 @@ class FirstError {
   const absl::Status& status() const { return status_; }
 
   template <typename... Parts>
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): literals of all lengths share one copy.
   [[gnu::cold, gnu::noinline]] void Fail(Parts... parts) {
     if (ok()) status_ = absl::InvalidArgumentError(StrCat(parts...).substr(0, kMessageBytesMax));
   }
@@ -23,7 +25,7 @@ class FirstError {
   // Names a feature of RediSearch that slotmesh lacks.
   template <typename... Parts>
   void Refuse(Parts... feature) {
-    Fail(feature..., " is not supported by the built-in search");
+    Fail(std::move(feature)..., " is not supported by the built-in search");
   }
   // Fails and returns false if `count` exceeds `max`.
   bool CheckLimit(size_t count, size_t max, std::string_view things) {
