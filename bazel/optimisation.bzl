@@ -21,11 +21,15 @@ def _level(suffix, copts, sanitized = ["-Og"], group_size = 40):
     )
 
 # Code that most requests pass. It inlines more, and a group's size does not limit that.
-HOTTEST = _level(".hottest", [
-    "--param=max-inline-insns-auto=60",
-    "--param=max-inline-insns-single=200",
-    "--param=inline-unit-growth=200",
-])
+HOTTEST = _level(
+    ".hottest",
+    [
+        "--param=max-inline-insns-auto=60",
+        "--param=max-inline-insns-single=200",
+        "--param=inline-unit-growth=200",
+    ],
+    sanitized = ["-O1"],  # xxHash's inline functions do not compile with -Og.
+)
 
 # Code that runs for each request of some kind or for each key, and the protocols that the
 # simulations run for millions of steps. A source takes about a second, so the groups are small.

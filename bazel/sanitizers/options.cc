@@ -2,8 +2,13 @@
 // starts one with an environment of its own. ASAN_OPTIONS and UBSAN_OPTIONS override them.
 #include <dlfcn.h>
 #include <link.h>
+#include <sanitizer/lsan_interface.h>
+
+#include <cstdlib>
 
 // NOLINTBEGIN(clang-diagnostic-reserved-identifier): the runtimes look for these names.
+// The runtimes are shared libraries, so the program must export these functions.
+#pragma GCC visibility push(default)
 extern "C" {
 
 // A report ends the process with a signal, which no test takes for an ordinary failure. The
@@ -35,4 +40,15 @@ int __lsan_is_turned_off() {
   return 0;
 }
 }
+#pragma GCC visibility pop
 // NOLINTEND(clang-diagnostic-reserved-identifier)
+
+namespace {
+
+// By default, the search for leaks runs after the libraries' destructors. The dlopen above would
+// then initialise each library again, and its destructors would run twice.
+[[gnu::constructor(101)]] void SearchLeaksBeforeLibrariesEnd() {
+  std::atexit(__lsan_do_leak_check);
+}
+
+}  // namespace

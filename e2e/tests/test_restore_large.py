@@ -12,7 +12,7 @@ from harness.node import Node
 from harness.process import run
 from harness.settings import rounds
 from harness.single_port import Options
-from harness.suite import slotmesh_only
+from harness.suite import sanitized, slotmesh_only
 from harness.valkey import as_valkey, needs_valkey
 
 MB = 1 << 20
@@ -155,10 +155,13 @@ class LargeValueTest(BackupTest):
         peak, files = Path(self.home, "peak"), Path(self.home, "files")
         # ASan's quarantine would count memory that the tool has freed.
         measure = ("env", "ASAN_OPTIONS=quarantine_size_mb=0", "time", "-f", "%M", "-o", peak)
+        # The tables of the sanitizers occupy more than the limit, even in an idle tool.
+        run([*measure, self.settings.cli_binary, "--version"])
+        tables = int(peak.read_text()) if sanitized() else 0
         for words in (("--dry-run",), ("--to-rdb", files), (), ("--replace",)):
             run([*measure, self.settings.cli_binary, "restore", self.target,
                  "--node", destination.address, "--without-config", *words], 600)
-            self.assertLess(int(peak.read_text()), 100_000, words)
+            self.assertLess(int(peak.read_text()) - tables, 100_000, words)
             if not words:  # The last run can only send one RESTORE.
                 self.assert_same(destination, source)
                 destination.call("HDEL", "hash", "1 1")

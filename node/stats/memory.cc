@@ -11,7 +11,9 @@
 #include <string_view>
 
 #if __has_feature(address_sanitizer)
-#include <sanitizer/allocator_interface.h>
+// GCC has no header for this function of ASan.
+// NOLINTNEXTLINE(clang-diagnostic-reserved-identifier)
+extern "C" size_t __sanitizer_get_current_allocated_bytes();
 #endif
 
 // Of jemalloc, where the binary is linked with it.

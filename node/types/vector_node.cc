@@ -150,7 +150,7 @@ void VectorNode::Prefetch(const VectorShape& shape) const {
   constexpr size_t kLinesMax = 16;  // The processor goes on by itself.
   const char* begin = reinterpret_cast<const char*>(this);
   const size_t bytes = std::min(sizeof(*this) + shape.vector_bytes(), kLinesMax * kLine);
-#pragma nounroll
+#pragma GCC unroll 1
   for (size_t at = 0; at < bytes; at += kLine) node::Prefetch(begin + at);
 }
 
