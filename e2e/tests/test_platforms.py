@@ -1,7 +1,7 @@
 """Real builds beyond this machine's system: on Debian 13, in the build container, and for arm64.
 
 Each class downloads Debian's packages, and GCC from conda-forge. A build without a cache takes up
-to 30 CPU minutes, and much longer if the compiler for arm64 runs under emulation.
+to 22 CPU minutes, and much longer if the compiler for arm64 runs under emulation.
 """
 
 import platform
