@@ -17,6 +17,7 @@ genrule(
     outs = ["system.txt"],
     cmd = "(cat $(location @compiler); dpkg-query --show libc6-dev libabsl-dev libgtest-dev " +
           "libprotobuf-dev libgrpc++-dev) | sed 's|^|// |' >$@",
+    tags = ["manual"],  # With Clang, //... must not reach the check of GCC's version.
 )
 
 precompiled_header(

@@ -58,6 +58,7 @@ def _precompile(name, parts, deps, level):
         srcs = parts,
         outs = [name + ".h"],
         cmd = "cat $(SRCS) >$@",
+        tags = ["manual"],
     )
     native.genrule(
         name = name + "_source",
