@@ -302,6 +302,26 @@ class ContinuousBackupTest(BackupTest):
             self.assertEqual(report["libraries"], moment == before)
         self.assertIn(b"app", alone.call("ACL", "USERS"))
 
+    def test_whole_databases_that_shared_a_shard_share_one_after_both_kinds_of_restore(self):
+        first, second = self.form(2, options=QUICK)
+        self.backup("start")
+        for number, owner in enumerate((first, first, second, first, second)):
+            self.tool("database", "create", number, "--on", owner.address)
+            first.call_single("SET", "key", number, database=number)
+        replayed = ("--at", self.checkpoint())
+        self.json("backup", "stop")
+        self.backup("now")
+        for moment in (replayed, ()):
+            other = self.second_cluster(3)
+            node = other.nodes[0]
+            self.assertEqual(self.restore(node, *moment)["restored"], 5)
+            shards = {}
+            for row in other.databases():
+                shards.setdefault(row["address"], []).append(row["number"])
+            self.assertCountEqual(shards.values(), [[0, 1, 3], [2, 4]])
+            node.call_single("SWAPDB", 2, 4)
+            self.assertEqual(node.call_single("GET", "key", database=2), b"4")
+
     def test_writes_through_a_relay_are_recorded_with_tls_and_a_password(self):
         files = Certificates(os.path.join(self.home, "tls"), days=30)
         self.tool_options, self.password = files.slotmesh_cli(), "secret"
