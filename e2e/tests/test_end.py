@@ -133,8 +133,9 @@ class CrashTest(FilesTest):
         node = self.crash({"hide-user-data-from-log": "no"})
         said = log_of(node)
         self.assertIn("crashed by signal: 11", said)
-        # The packaged server inlines the dispatcher into this function.
-        self.assertIn(" slotmesh::node::RunBatch()+", said.split("STACK TRACE")[1])
+        # In the packaged server, the profile decides which of the dispatcher's functions remain.
+        dispatcher = r" slotmesh::node::(Dispatcher::\w+|RunBatch)\(\)\+\d+\n"
+        self.assertRegex(said.split("STACK TRACE")[1], rf"(?s){dispatcher}.* main\+\d+\n")
         command = said.split("CURRENT COMMAND")[1]
         self.assertIn("addr=127.0.0.1:", command)
         self.assertRegex(command, r"argv\[1\]: 8 bytes: SEGFAULT")
