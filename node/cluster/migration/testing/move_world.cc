@@ -122,9 +122,8 @@ void MoveClient::Resume(Client&) {
 
 // --- MoveNode ---
 
-MoveNode::MoveNode(FakeControl& control, FakeControlLink& link, uint64_t hash_seed)
-    : control_(control),
-      link_(link),
+MoveNode::MoveNode(FakeControlLink& link, uint64_t hash_seed)
+    : link_(link),
       engine_(OptionsOf(hash_seed)),
       transactions_{engine_.dispatcher()},
       state(link, engine_.engine()),
@@ -254,7 +253,7 @@ MoveWorld::MoveWorld(uint64_t seed, int nodes) : random_(seed), control_(random_
   CHECK(control_.Apply(ledger::SlotsAssigned{FakeControl::ShardIdOf(1), 0, slots::SlotSet::All()})
             .ok());
   for (int i = 1; i <= nodes; ++i) {
-    nodes_[i] = std::make_unique<MoveNode>(control_, *links[i - 1], random_());
+    nodes_[i] = std::make_unique<MoveNode>(*links[i - 1], random_());
     // A look at the clock takes time, so that slices end.
     static_cast<FakeClock&>(nodes_[i]->engine().clock).nanos_per_look = 20'000 + Below(600'000);
   }
@@ -267,7 +266,7 @@ void MoveWorld::Kill(uint64_t number) {
 }
 
 MoveNode& MoveWorld::Add(uint64_t number, FakeControlLink& link) {
-  auto& node = nodes_[number] = std::make_unique<MoveNode>(control_, link, random_());
+  auto& node = nodes_[number] = std::make_unique<MoveNode>(link, random_());
   static_cast<FakeClock&>(node->engine().clock).nanos_per_look = 20'000 + Below(600'000);
   static_cast<FakeClock&>(node->engine().clock).wall_micros =
       static_cast<FakeClock&>(nodes_.begin()->second->engine().clock).WallMicros();

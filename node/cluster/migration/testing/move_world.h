@@ -88,7 +88,7 @@ class RoutingRole : public StandaloneRole {
 
 class MoveNode {
  public:
-  MoveNode(FakeControl& control, FakeControlLink& link, uint64_t hash_seed);
+  MoveNode(FakeControlLink& link, uint64_t hash_seed);
   ~MoveNode();
 
   Engine& engine() { return engine_.engine(); }
@@ -109,7 +109,6 @@ class MoveNode {
  private:
   friend class MoveClient;
 
-  FakeControl& control_;
   FakeControlLink& link_;
   TestEngine engine_;
   SlicedReclaimer reclaimer_;
