@@ -30,7 +30,7 @@ bool HasValueOf(const node::Keyspace& keyspace, const node::ExtensionTypes& type
   for (const int index : keyspace.indexes()) {
     keyspace.database(index).ForEach([&](int /*slot*/, const node::Entry& entry) {
       found = found || (entry.kind() == node::ValueKind::kExtension &&
-                        std::ranges::count(types, entry.object()->type()) > 0);
+                        std::ranges::contains(types, entry.object()->type()));
     });
   }
   return found;
@@ -110,7 +110,7 @@ bool BuiltInFamilies::Claim(const Module& module, absl::FunctionRef<bool(const F
     log_.Notice(
         StrCat("The module ", module.path, " replaces the built-in '", family->module, "'"));
   }
-  if (std::ranges::count(family->claimants, &module) == 0) family->claimants.push_back(&module);
+  if (!std::ranges::contains(family->claimants, &module)) family->claimants.push_back(&module);
   return true;
 }
 
@@ -120,7 +120,7 @@ void BuiltInFamilies::ClaimModuleName(const Module& module, std::string_view nam
 
 void BuiltInFamilies::ClaimType(const Module& module, std::string_view name) {
   Claim(module, [&](const Family& family) {
-    return std::ranges::count(family.types, name, &node::ExtensionType::name) > 0;
+    return std::ranges::contains(family.types, name, &node::ExtensionType::name);
   });
 }
 

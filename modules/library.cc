@@ -89,7 +89,7 @@ int CreateStub(const std::string& path) {
 }
 
 absl::Status LoaderError(std::string_view message) {
-  const bool too_old = message.find(": version `") != std::string_view::npos;
+  const bool too_old = message.contains(": version `");
   constexpr std::string_view kAdvice =
       ". If the module ships a newer copy of that library, start the node with LD_PRELOAD set to "
       "that file.";

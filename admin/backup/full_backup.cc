@@ -110,7 +110,7 @@ FullBackupRun::Job FullBackupRun::Begin(const SlotCover::Need& need) const {
 }
 
 absl::Status FullBackupRun::CheckSource(const backup::ShardState& state) const {
-  if (cluster_ids_.empty() || std::ranges::count(cluster_ids_, state.source) > 0)
+  if (cluster_ids_.empty() || std::ranges::contains(cluster_ids_, state.source))
     return absl::OkStatus();
   return WithAdvice(
       absl::FailedPreconditionError(absl::StrCat(repository_.Locate(""),

@@ -12,7 +12,7 @@ std::vector<SlotCover::Need> SlotCover::Plan(const backup::Layout& layout) {
     Need overlay{.shard = &shard, .overlay = true};
     for (const auto& [slot, giver] : open_) {
       const bool has_keys =
-          shard.slots.Contains(slot) || std::ranges::count(shard.importing, slot) > 0;
+          shard.slots.Contains(slot) || std::ranges::contains(shard.importing, slot);
       if (has_keys && shard.id != giver && !planned.Contains(slot)) overlay.slots.Add(slot);
     }
     planned |= overlay.slots;

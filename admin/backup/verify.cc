@@ -147,7 +147,7 @@ void Verifier::CheckHoles(const backup::Contents& contents) {
   for (const backup::ShardLog& log : contents.logs) {
     for (const backup::ShardLog::Hole& hole : log.Holes()) {
       const absl::Status fault = backup::HoleError(log, hole);
-      if (std::ranges::count(verdict_.faults, fault) == 0) Note(fault);
+      if (!std::ranges::contains(verdict_.faults, fault)) Note(fault);
     }
   }
 }

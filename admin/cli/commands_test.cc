@@ -86,7 +86,7 @@ TEST_F(CommandsTest, EveryCommandThatChangesSomethingAcceptsYes) {
   std::set<std::string> refusing;
   for (const Leaf& leaf : leaves_) {
     Run(Plus(Minimal(leaf), {"--yes"}));
-    if (err_.find("option --yes") != std::string::npos) {
+    if (err_.contains("option --yes")) {
       refusing.insert(absl::StrJoin(leaf.path, " "));
     }
   }

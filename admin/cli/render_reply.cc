@@ -109,7 +109,7 @@ std::string TrialText(const std::string& address, const Trial& trial) {
   for (const ReplyValue& command : trial.commands) {
     text += ">";
     for (const ReplyValue& word : command.elements[0].elements) {
-      const bool plain = !word.text.empty() && word.text.find(' ') == std::string::npos;
+      const bool plain = !word.text.empty() && !word.text.contains(' ');
       text += StrCat(plain ? " " : " \"", PrintableText(word.text), plain ? "" : "\"");
     }
     text += "\n  ";

@@ -152,7 +152,7 @@ bool AnyMemberHasOwnUser(const ClusterClient& cluster, const std::string& name) 
   const auto members = cluster.CallEach<wire::SettingsReply>(wire::SettingsRequest());
   return std::ranges::any_of(members, [&name](const auto& member) {
     return member.reply.ok() &&
-           std::ranges::count(member.reply->users(), name, &wire::SettingsReply::User::name) > 0;
+           std::ranges::contains(member.reply->users(), name, &wire::SettingsReply::User::name);
   });
 }
 

@@ -171,7 +171,7 @@ Json JsonOf(const ClientLoad& client) {
 Json JsonOf(const ClusterEvent& event) {
   using enum EventKind;
   const auto subject_of = [&](std::initializer_list<EventKind> kinds) {
-    return std::ranges::count(kinds, event.kind) > 0 ? PrintableText(event.subject) : "";
+    return std::ranges::contains(kinds, event.kind) ? PrintableText(event.subject) : "";
   };
   const std::optional<EventKind> outage = OutageOf(event.kind);
   const char* const phase = outage == event.kind ? "begins" : "ends";

@@ -250,7 +250,7 @@ MaybeStep EvenOut(const Facts& facts) {
   for (const Move& move : plan) {
     const bool is_new = facts.view.map->FindShard(move.to)->slots.empty();
     if (is_new && facts.declared.balances_load) spread.plan.push_back(move);
-    if (!is_new || std::ranges::count(spread.receivers, move.to) > 0) continue;
+    if (!is_new || std::ranges::contains(spread.receivers, move.to)) continue;
     spread.receivers.push_back(move.to);
     if (!facts.declared.balances_load) spread.plan.push_back(CutMove(move).front());
   }

@@ -47,7 +47,7 @@ std::vector<NodeId> Estranged(const ClusterView& view, const SeenFaults& seen) {
 
 // The other findings take `running` for lost. Their advice would discard what those members hold.
 void WithdrawAdvice(const ClusterView& view, const std::vector<NodeId>& running, Findings* out) {
-  const auto is_running = [&](const NodeId& id) { return std::ranges::count(running, id) > 0; };
+  const auto is_running = [&](const NodeId& id) { return std::ranges::contains(running, id); };
   std::erase_if(*out, [&](const Finding& finding) {
     return finding.state == State::kNodeDown && is_running(finding.node);
   });

@@ -118,7 +118,7 @@ std::string_view NameOf(Finding::Severity severity) {
 
 std::string ShellWord(std::string_view text) {
   const auto is_plain = [](char c) {
-    return absl::ascii_isalnum(c) || std::string_view("_-.:/@").find(c) != std::string_view::npos;
+    return absl::ascii_isalnum(c) || std::string_view("_-.:/@").contains(c);
   };
   if (!text.empty() && std::all_of(text.begin(), text.end(), is_plain)) return std::string(text);
   return StrCat("'", absl::StrReplaceAll(ToAbsl(text), {{"'", "'\\''"}}), "'");

@@ -74,7 +74,7 @@ bool Url::IsLoopback() const {
 std::string UriEncoded(std::string_view text, std::string_view kept) {
   std::string encoded;
   for (const char c : text) {
-    const bool plain = IsUnreserved(c) || kept.find(c) != std::string_view::npos;
+    const bool plain = IsUnreserved(c) || kept.contains(c);
     encoded += plain ? std::string(1, c) : absl::StrFormat("%%%02X", static_cast<uint8_t>(c));
   }
   return encoded;

@@ -196,7 +196,7 @@ bool CopySide::HasReplaced(const HostPort& server) const {
   const std::string name = ToText(server);
   CopySide latest = *this;
   return latest.FindShards(/*unreachable=*/{name}).ok() &&
-         std::ranges::count(latest.parts_, name, &Part::name) == 0;
+         !std::ranges::contains(latest.parts_, name, &Part::name);
 }
 
 }  // namespace slotmesh::admin

@@ -53,7 +53,7 @@ absl::Status VisitIndexInfos(
 
 // An import copies the indexes twice, and must not repeat its sentences.
 void AddSentence(std::string sentence, std::vector<std::string>* sentences) {
-  if (std::ranges::count(*sentences, sentence) == 0) sentences->push_back(std::move(sentence));
+  if (!std::ranges::contains(*sentences, sentence)) sentences->push_back(std::move(sentence));
 }
 
 std::string IndexInDatabase(const std::string& name, int database) {
@@ -131,7 +131,7 @@ absl::StatusOr<bool> WriteIndex(const node::StoredIndex& index,
   ASSIGN_OR_RETURN(const node::ReplyValue list, AskAboutIndex(client, {"FT._LIST"}));
   std::vector<std::vector<std::string>> commands = node::IndexCommands(index.record);
   bool same = false;
-  if (std::ranges::count(list.elements, index.name(), &node::ReplyValue::text) > 0) {
+  if (std::ranges::contains(list.elements, index.name(), &node::ReplyValue::text)) {
     ASSIGN_OR_RETURN(const std::vector<std::string> own, ReadDefinition(client, index.name()));
     same = WithoutExpiry(own) == index.record.words;
     if (same) {

@@ -21,7 +21,7 @@ std::string TextOfInfo(const node::ReplyValue& value) {
 }
 
 bool IsAmong(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::count(words, word) > 0;
+  return std::ranges::contains(words, word);
 }
 
 // The value of `key` in a list of pairs, or null.

@@ -55,7 +55,7 @@ absl::Status DatabaseCatalog::IsolateUser(const slots::DatabaseName& name) {
 absl::Status DatabaseCatalog::ShareDatabases(const std::string& user) {
   ASSIGN_OR_RETURN(const ClusterView view, control_.View());
   if (view.remembered) return DatabasesUnknown();
-  if (std::ranges::count(view.namespaces, user, &slots::UserNamespace::user) == 0) {
+  if (!std::ranges::contains(view.namespaces, user, &slots::UserNamespace::user)) {
     return absl::NotFoundError(
         StrCat("user '", user, "' is not isolated, and has not lost its last database"));
   }
@@ -73,7 +73,7 @@ absl::Status DatabaseCatalog::KeepNamespaceIfLast(const slots::WholeDatabase& da
   if (has_other) return absl::OkStatus();
   slots::UserNamespace record = NamespaceOf(*view, user);
   record.limit = database.limit;
-  if (std::ranges::count(view->namespaces, record) > 0) return absl::OkStatus();
+  if (std::ranges::contains(view->namespaces, record)) return absl::OkStatus();
   return control_.ChangeNamespace(record, /*remove=*/false, kStepTimeout);
 }
 

@@ -123,7 +123,7 @@ void EvictionGuard::MeasureMoves(Plan* plan) {
   for (Move& move : *plan) {
     if (move.database.has_value() || move.bytes > 0) continue;
     moves.push_back(&move);
-    if (std::ranges::count(sources, move.from) == 0) sources.push_back(move.from);
+    if (!std::ranges::contains(sources, move.from)) sources.push_back(move.from);
   }
   if (moves.empty()) return;
   const auto reports =
@@ -188,7 +188,7 @@ uint64_t EvictionGuard::CountEvictions(const Plan& plan) {
   if (!environment_.forecasts_evictions || !view.ok()) return 0;
   uint64_t evicted = 0;
   for (const slots::ShardInfo& shard : view->map->data().shards) {
-    if (std::ranges::count(plan, shard.id, &Move::to) > 0)
+    if (std::ranges::contains(plan, shard.id, &Move::to))
       evicted += control_.SizesOf(shard.primary).value_or(DataSizes()).evicted_keys;
   }
   return evicted;

@@ -110,7 +110,7 @@ absl::StatusOr<slots::ShardId> FindServingShard(const ClusterView& view, const s
 absl::StatusOr<slots::ShardId> FindReceivingShard(const ClusterView& view,
                                                   const std::string& name) {
   ASSIGN_OR_RETURN(const slots::ShardId id, FindServingShard(view, name));
-  if (std::ranges::count(ShardsToSeparate(view), id) == 0) return id;
+  if (!std::ranges::contains(ShardsToSeparate(view), id)) return id;
   return absl::FailedPreconditionError(WhyUnseparated(view, id));
 }
 

@@ -79,7 +79,7 @@ void PlanRunner::WarnOfStaleReplicas(const Plan& plan) {
   const absl::StatusOr<ClusterView> view = control_.View();
   if (!view.ok()) return;
   for (const slots::ShardInfo& shard : view->map->data().shards) {
-    if (view->IsSynced(shard) || std::ranges::count(plan, shard.id, &Move::to) == 0) continue;
+    if (view->IsSynced(shard) || !std::ranges::contains(plan, shard.id, &Move::to)) continue;
     const slots::NodeInfo* const primary = view->map->PrimaryOf(shard);
     for (const slots::NodeId& replica : shard.replicas) {
       if (primary == nullptr || view->LinkOf(replica) != LinkState::kDown) continue;

@@ -51,7 +51,7 @@ class Packing {
   std::vector<Bin>& bins() { return bins_; }
 
   void ReceiveOnlyIn(const std::vector<ShardId>& receivers) {
-    for (Bin& bin : bins_) bin.receives = std::ranges::count(receivers, bin.shard) > 0;
+    for (Bin& bin : bins_) bin.receives = std::ranges::contains(receivers, bin.shard);
   }
 
   // Empties the bins of weight 0. Returns false if a database finds no bin.

@@ -268,7 +268,7 @@ absl::StatusOr<std::vector<ShardMembers>> PlanFirstRoles(const std::vector<Found
         {.members = {i}, .has_slots = true, .keeps_primary = nodes[i].has_data});
   for (size_t i = 0; i < nodes.size(); ++i) {
     layout.places.push_back(nodes[i].place);
-    if (std::ranges::count(primaries, i) == 0) layout.shards.push_back({.members = {i}});
+    if (!std::ranges::contains(primaries, i)) layout.shards.push_back({.members = {i}});
   }
   // No replica has a copy yet, so only the result counts.
   layout = PlanRoles(std::move(layout), {.replicas = replicas, .allows_fewer_copies = true}).result;

@@ -53,7 +53,7 @@ Risk TotalRisk(const RoleLayout& layout) {
 RoleLayout Performed(RoleLayout layout, absl::Span<const RoleStep> steps, size_t floor) {
   const auto shard_of = [&](size_t member) -> ShardMembers& {
     return *std::ranges::find_if(layout.shards, [&](const ShardMembers& shard) {
-      return std::ranges::count(shard.members, member) > 0;
+      return std::ranges::contains(shard.members, member);
     });
   };
   for (const RoleStep& step : steps) {

@@ -123,7 +123,7 @@ absl::StatusOr<bool> Auditor::ConfirmLog(Repository& repository,
 absl::StatusOr<bool> Auditor::ConfirmBase(Repository& repository, const AuditRequest& request) {
   const std::string folder = ShardFolders(request.shard).bases;
   ASSIGN_OR_RETURN(const std::vector<std::string> names, repository.List(folder));
-  if (!audit_.base.has_value() || std::ranges::count(names, audit_.base->Name()) == 0) return false;
+  if (!audit_.base.has_value() || !std::ranges::contains(names, audit_.base->Name())) return false;
   // This listing is how a primary learns of the bases that its replicas have stored.
   const Segment& last = request.uploaded.back();
   BaseName newest = *audit_.base;

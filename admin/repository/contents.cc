@@ -75,7 +75,7 @@ std::string ManifestName(const std::string& folder_of_full_backup) {
 
 absl::Status CheckFullBackupIsFound(Repository& repository, const std::string& folder) {
   ASSIGN_OR_RETURN(const std::vector<FullBackup> fulls, ListFullBackups(repository));
-  if (std::ranges::count(fulls, folder, &FullBackup::folder) == 0)
+  if (!std::ranges::contains(fulls, folder, &FullBackup::folder))
     return absl::FailedPreconditionError(StrCat("the listing of the repository lacks ",
                                                 repository.Locate(folder),
                                                 ", so no restore would find it"));
@@ -115,7 +115,7 @@ absl::StatusOr<std::vector<std::string>> ReadClusterIds(Repository& repository) 
   const auto shards = fulls.ok() ? repository.List(kShardsFolder) : fulls.status();
   if (!shards.ok()) return shards.status();
   std::vector<std::string> ids;
-  if (!shards->empty() && std::ranges::count(*shards, kStandaloneShard) == 0)
+  if (!shards->empty() && !std::ranges::contains(*shards, kStandaloneShard))
     ids.push_back(repository.Get(kSourceObject).value_or(""));
   for (auto full = fulls->rbegin(); full != fulls->rend(); ++full) {
     RETURN_IF_ERROR(ReadFullManifest(repository, &*full));

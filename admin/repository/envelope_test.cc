@@ -15,7 +15,7 @@ TEST(EnvelopeTest, AnyChangeOfAnObjectIsNoticed) {
     const Envelope envelope{std::string(kRepositoryIdBytes, 'r'), used};
     const std::string object = envelope.Wrap("name", "content");
     EXPECT_EQ(envelope.Open("name", object).value_or(""), "content");
-    EXPECT_EQ(object.find("content") == std::string::npos, used.has_value());
+    EXPECT_EQ(object.contains("content"), !used.has_value());
     EXPECT_FALSE(envelope.Open("other", object).ok());
     EXPECT_FALSE(envelope.Open("name", object + "x").ok());
     for (size_t i = 0; i < object.size(); ++i) {

@@ -207,7 +207,7 @@ bool AreHashSlots(const std::vector<slots::Slot>& list) {
 }
 bool IsValid(const slots::WholeDatabase& database) { return slots::IsWholeSlot(database.slot); }
 bool IsValid(const ShardLayout& shard) { return AreHashSlots(shard.importing); }
-bool IsValid(const StoredFile& file) { return file.name.find("..") == std::string::npos; }
+bool IsValid(const StoredFile& file) { return !file.name.contains(".."); }
 bool IsValid(const ShardState& state) {
   return IsShardName(state.shard) && AreHashSlots(state.open) && AreHashSlots(state.importing);
 }

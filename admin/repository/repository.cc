@@ -43,7 +43,7 @@ namespace {
 // would then be written that no restore finds. REQUIRES: the repository has its first object.
 absl::StatusOr<Repository> IfListed(Repository repository) {
   ASSIGN_OR_RETURN(const std::vector<std::string> names, repository.List(""));
-  if (std::ranges::count(names, kRepositoryObject) > 0) return repository;
+  if (std::ranges::contains(names, kRepositoryObject)) return repository;
   return absl::FailedPreconditionError(
       StrCat(repository.Locate(kRepositoryObject),
              " exists, but the listing of its folder lacks it, so no restore would find a backup. "

@@ -107,7 +107,7 @@ std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
 }
 
 bool Lists(const std::vector<slots::Slot>& list, slots::Slot slot) {
-  return std::ranges::find(list, slot) != list.end();
+  return std::ranges::contains(list, slot);
 }
 
 // A slot that cannot be taken from its owner's cut at the wanted moment.

@@ -51,7 +51,7 @@ absl::Status AddExpiredOfCluster(Repository& repository, const std::vector<std::
   for (size_t i = 1; i < records->size() && (*records)[i] <= horizon_ms; ++i)
     expired->push_back(ClusterRecordName((*records)[i - 1]));
   for (const std::string& shard : *shards) {
-    if (!IsShardName(shard) || std::ranges::count(existing, shard) > 0) continue;
+    if (!IsShardName(shard) || std::ranges::contains(existing, shard)) continue;
     const absl::StatusOr<ShardLog> log = ReadOutline(repository, shard);
     absl::Status added =
         log.ok() ? AddExpiredOfShard(repository, *log, horizon_ms, expired) : log.status();

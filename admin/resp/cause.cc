@@ -63,14 +63,14 @@ Cause CauseOfReply(std::string_view error) {
     if (error.starts_with(start)) return cause;
   }
   for (const auto& [phrase, cause] : kReplyPhrases) {
-    if (error.find(phrase) != std::string_view::npos) return cause;
+    if (error.contains(phrase)) return cause;
   }
   return Cause::kOther;
 }
 
 Cause CauseOfTlsError(std::string_view error) {
   for (const auto& [phrase, cause] : kTlsPhrases) {
-    if (error.find(phrase) != std::string_view::npos) return cause;
+    if (error.contains(phrase)) return cause;
   }
   return Cause::kTlsFailed;
 }
@@ -92,7 +92,7 @@ bool IsTransientError(std::string_view error) {
   using enum Cause;
   constexpr Cause kTransient[] = {kAsk,   kBusy,       kClientsFull, kClusterDown, kLoading,
                                   kMoved, kNoReplicas, kPrimaryDown, kReadOnly,    kTryAgain};
-  return std::ranges::count(kTransient, CauseOfReply(error)) > 0;
+  return std::ranges::contains(kTransient, CauseOfReply(error));
 }
 
 absl::Status WithCause(absl::Status status, Cause cause) {

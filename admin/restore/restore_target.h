@@ -62,7 +62,7 @@ class RestoreTarget {
   bool takes_whole_databases() const { return layout().ok() && layout()->clustered; }
   bool HasDatabase(const slots::DatabaseName& database) const {
     return layout().ok() &&
-           std::ranges::count(layout()->databases, database, &slots::WholeDatabase::name) > 0;
+           std::ranges::contains(layout()->databases, database, &slots::WholeDatabase::name);
   }
 
   // --- Keys. ---

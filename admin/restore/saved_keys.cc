@@ -201,7 +201,7 @@ std::vector<SavedDatabase> SavedKeys::ChosenDatabases() const {
     const File& file = files_[i];
     for (const slots::WholeDatabase& database : file.notes.whole_databases) {
       const bool matched = !choice_.chooses_keys() || file.slots.Contains(database.slot);
-      const bool known = std::ranges::count(chosen, database.name, &slots::WholeDatabase::name) > 0;
+      const bool known = std::ranges::contains(chosen, database.name, &slots::WholeDatabase::name);
       if (matched && !known && choice_.Includes(database.name)) chosen.push_back({database, i});
     }
   }

@@ -46,7 +46,7 @@ absl::StatusOr<Newcomer> InspectAfterRemoval(const HostPort& address, const Open
     const bool lists_members =
         std::ranges::find_first_of(node.members, known) != node.members.end();
     const bool is_leaving = node.keys + node.whole_database_keys > 0 &&
-                            std::ranges::count(known, node.id) == 0 &&
+                            !std::ranges::contains(known, node.id) &&
                             (lists_members || (IsAlone(node) && node.slots.empty()));
     if (!is_leaving || waited >= kClaimWithin || rest == nullptr) return node;
     rest(kInspectEvery);

@@ -24,7 +24,7 @@ namespace {
 constexpr std::string_view kUrlMark = "://";
 constexpr uint16_t kUrlDefaultPort = 6379;
 
-bool HasUrl(const std::string* text) { return text->find(kUrlMark) != std::string::npos; }
+bool HasUrl(const std::string* text) { return text->contains(kUrlMark); }
 
 absl::Status MalformedUrl(std::string_view fault) {
   return WithAdvice(absl::InvalidArgumentError(StrCat("a URL has ", fault)),

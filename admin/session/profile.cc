@@ -113,7 +113,7 @@ absl::StatusOr<OptionValues> ParseProfile(std::string_view text) {
     if (line.empty() || line.starts_with('#')) continue;
     const std::optional<std::vector<std::string>> words = node::SplitArgs(line);
     const bool known = words.has_value() && words->size() > 1 &&
-                       std::ranges::count(kProfileOptions, words->front()) > 0;
+                       std::ranges::contains(kProfileOptions, words->front());
     if (!known || (words->size() > 2 && words->front() != "node")) {
       return absl::InvalidArgumentError(
           StrCat("line ", number,

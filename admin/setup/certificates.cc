@@ -206,7 +206,7 @@ bool IsValidForName(const std::string& certificate, const std::string& name) {
 }
 
 std::string CanonicalAddress(const std::string& text) {
-  const int family = text.find(':') == std::string::npos ? AF_INET : AF_INET6;
+  const int family = text.contains(':') ? AF_INET6 : AF_INET;
   in6_addr bytes{};
   std::array<char, INET6_ADDRSTRLEN> canonical{};
   if (inet_pton(family, text.c_str(), &bytes) != 1) return "";

@@ -45,7 +45,7 @@ absl::StatusOr<std::string> ResolveToOne(const std::string& name, const ResolveH
   const bool is_numeric = name.find_first_not_of("0123456789.") == std::string::npos;
   if (resolve != nullptr && !is_numeric) {
     for (const std::string& address : resolve(name))
-      (address.find(':') == std::string::npos ? ipv4 : ipv6).insert(address);
+      (address.contains(':') ? ipv6 : ipv4).insert(address);
   }
   const std::set<std::string>& found = ipv4.empty() ? ipv6 : ipv4;
   if (found.size() == 1) return *found.begin();
@@ -77,7 +77,7 @@ absl::Status ProvideCa(absl::Time now, absl::Duration lifetime, std::string* key
 std::vector<std::string> CertifiedNames(const Inventory& inventory, const Host& host) {
   std::vector<std::string> names = {host.address()};
   const auto add = [&names](const std::string& name) {
-    if (std::ranges::count(names, name) == 0) names.push_back(name);
+    if (!std::ranges::contains(names, name)) names.push_back(name);
   };
   add(host.name());
   for (const std::string& name : inventory.names()) add(name);
@@ -128,13 +128,13 @@ absl::StatusOr<Host> ParseHost(const std::string& text, const ResolveHost& resol
   const std::pair<std::string, std::string> parts =
       absl::StrSplit(absl::StripAsciiWhitespace(text), absl::MaxSplits('=', 1));
   const std::string name(absl::StripSuffix(absl::StripPrefix(parts.first, "["), "]"));
-  if (text.find('=') != std::string::npos) RETURN_IF_ERROR(CheckPlainName(parts.second, "a zone"));
+  if (text.contains('=')) RETURN_IF_ERROR(CheckPlainName(parts.second, "a zone"));
   Host host;
   host.set_zone(parts.second);
   host.set_address(CanonicalAddress(name));
   host.set_name(host.address().empty() ? name : host.address());
   if (host.address().empty()) {
-    if (name.find(':') != std::string::npos)
+    if (name.contains(':'))
       return absl::InvalidArgumentError(StrCat(
           node::QuoteArg(text), " is not HOST or HOST=ZONE. --port sets the port of all hosts"));
     RETURN_IF_ERROR(CheckPlainName(name, "a host"));
@@ -221,7 +221,7 @@ bool AcceptsMachinePassword(const Cluster& cluster) {
   const auto user =
       std::ranges::find(cluster.users(), StrCat("user ", kMachineUser, " "), HeadOfUser);
   return user != cluster.users().end() &&
-         user->find("#" + HexSha256(cluster.machine_password())) != std::string::npos;
+         user->contains("#" + HexSha256(cluster.machine_password()));
 }
 
 std::string LayoutWarning(const Inventory& inventory) {

@@ -78,7 +78,7 @@ std::vector<FileText> OwnedFiles(const MachinePaths& paths, const Installation& 
 absl::Status PlanOwnedFile(const FileText& file, bool is_new, Installation* installation,
                            std::vector<FileText>* planned) {
   const auto was_written = [&](const std::string& text) {
-    return std::ranges::count(installation->written(), HexSha256(text)) > 0;
+    return std::ranges::contains(installation->written(), HexSha256(text));
   };
   ASSIGN_OR_RETURN(const std::string found, ReadIfPresent(file.path));
   if (!found.empty() && found != file.text && !was_written(found)) {
@@ -139,7 +139,7 @@ absl::StatusOr<std::vector<FileText>> PlanFiles(const MachinePaths& paths,
   std::vector<FileText> planned;
   const auto earlier = current.nodes() == 0 ? std::vector<FileText>() : OwnedFiles(paths, current);
   for (const FileText& file : OwnedFiles(paths, *next)) {
-    const bool is_new = std::ranges::count(earlier, file.text, &FileText::text) == 0;
+    const bool is_new = !std::ranges::contains(earlier, file.text, &FileText::text);
     RETURN_IF_ERROR(PlanOwnedFile(file, is_new, next, &planned));
   }
   std::error_code absent;

@@ -54,7 +54,7 @@ bool AsksForRetry(const Reply& reply) {
 // True if IMDSv1 may work after this reply to the request for a token. Source: botocore.
 bool SuggestsVersion1(const Reply& reply) {
   constexpr int kStatuses[] = {403, 404, 405};
-  return !reply.ok() || std::ranges::count(kStatuses, reply->status) > 0;
+  return !reply.ok() || std::ranges::contains(kStatuses, reply->status);
 }
 
 // Has one call operator for each kind of source.

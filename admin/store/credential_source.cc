@@ -83,7 +83,7 @@ SourceOrError FromContainer(const AwsSettings& settings) {
                                : StrCat("http://", kEcsAgent, relative);
   if (full.empty()) return NotSetUp();
   const std::optional<admin::Url> url = admin::Url::Parse(full);
-  if (!url || !(url->tls || url->IsLoopback() || std::ranges::count(kAgents, url->Host()) > 0)) {
+  if (!url || !(url->tls || url->IsLoopback() || std::ranges::contains(kAgents, url->Host()))) {
     return absl::InvalidArgumentError(
         "the URI of the container's credentials must use https, loopback, or the agent of ECS or "
         "EKS");

@@ -53,7 +53,7 @@ absl::Status StatusOfRefusal(int status, const S3Error& error, const S3Credentia
     return absl::PermissionDeniedError(refusal.message());
   constexpr std::string_view kStale[] = {"ExpiredToken", "InvalidAccessKeyId", "InvalidToken",
                                          "SignatureDoesNotMatch", "TokenRefreshRequired"};
-  if (std::ranges::count(kStale, error.code) == 0) return refusal;
+  if (!std::ranges::contains(kStale, error.code)) return refusal;
   return absl::UnauthenticatedError(refusal.message());
 }
 

@@ -21,8 +21,8 @@ bool IsTransient(int status, std::string_view code) {
       "Throttling",       "ThrottlingException"};
   constexpr int kStatuses[] = {408, 429};
   constexpr int kNotImplemented = 501;
-  return (status >= 500 && status != kNotImplemented) ||
-         std::ranges::count(kStatuses, status) > 0 || std::ranges::count(kCodes, code) > 0;
+  return (status >= 500 && status != kNotImplemented) || std::ranges::contains(kStatuses, status) ||
+         std::ranges::contains(kCodes, code);
 }
 
 }  // namespace

@@ -54,7 +54,7 @@ absl::Status S3Store::ExplainDenial(const std::string& key, const absl::Status& 
   }
   // Only a complete listing proves the absence.
   const std::optional<S3Page> page = xml.ok() ? ParseListing(*xml) : std::nullopt;
-  if (!page.has_value() || !page->next.empty() || std::ranges::count(page->keys, key) > 0)
+  if (!page.has_value() || !page->next.empty() || std::ranges::contains(page->keys, key))
     return denial;
   return absl::NotFoundError("no such key");
 }

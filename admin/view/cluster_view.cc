@@ -106,7 +106,7 @@ LinkState ClusterView::LinkOf(const slots::NodeId& replica) const {
   }
   if (const slots::ShardInfo* const shard = map->ShardOf(replica)) {
     const std::optional<HealthReport>& primary = StateOf(shard->primary).report;
-    if (primary.has_value() && std::ranges::count(primary->silent_replicas, replica) > 0) {
+    if (primary.has_value() && std::ranges::contains(primary->silent_replicas, replica)) {
       return LinkState::kDown;
     }
   }

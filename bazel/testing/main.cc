@@ -53,7 +53,7 @@ int main(int argc, char** argv) {
 
   // The names after the first dash of a filter are excluded.
   std::string filter = GTEST_FLAG_GET(filter);
-  if (filter.find('-') == std::string::npos) filter += '-';
+  if (!filter.contains('-')) filter += '-';
   for (const auto& [source, names] : others) {
     if (!source.ends_with(".cc")) return Fail(source, "defines test cases that no target runs");
     filter += names;

@@ -11,7 +11,7 @@ namespace {
 // Behind the characters of the set that stand at `at`; at most `most` of them.
 size_t Skip(std::string_view text, size_t at, std::string_view set, size_t most) {
   const size_t end = at + most;
-  while (at < end && at < text.size() && set.find(text[at]) != std::string_view::npos) ++at;
+  while (at < end && at < text.size() && set.contains(text[at])) ++at;
   return at;
 }
 
@@ -37,7 +37,7 @@ void FormatFloats(lua_State* L) {
     if (end == format.size()) break;
     const char kind = format[end];
     if (kind != '%') ++argument;
-    if (kFloats.find(kind) != std::string_view::npos && lua_isnumber(L, argument) != 0) {
+    if (kFloats.contains(kind) && lua_isnumber(L, argument) != 0) {
       // The largest number has 309 digits before the point and at most 99 behind it.
       std::array<char, 512> text;
       const std::string conversion(format.substr(at, end + 1 - at));

@@ -20,7 +20,7 @@ bool IsHexDigit(char c) { return std::isxdigit(static_cast<unsigned char>(c)) !=
 // Whether LuaJIT knows the escape sequence that begins the text, behind its backslash.
 bool IsEscape(std::string_view text) {
   constexpr std::string_view kKnown = "abfnrtvz\\\"'\n\r0123456789";
-  if (text.empty() || kKnown.find(text[0]) != std::string_view::npos) return true;
+  if (text.empty() || kKnown.contains(text[0])) return true;
   if (text[0] == 'x') return text.size() > 2 && IsHexDigit(text[1]) && IsHexDigit(text[2]);
   return text.starts_with("u{");
 }
@@ -227,9 +227,7 @@ class SourceReader {
 }  // namespace
 
 std::optional<std::string> AdaptSource(std::string_view source) {
-  const auto has = [source](std::string_view text) {
-    return source.find(text) != std::string_view::npos;
-  };
+  const auto has = [source](std::string_view text) { return source.contains(text); };
   if (!has("\\") && !(has(kArg) && has(kDots))) return std::nullopt;
   const std::vector<Edit> edits = SourceReader(source).Read();
   if (edits.empty()) return std::nullopt;

@@ -133,7 +133,7 @@ HttpResponse ConsoleRoutes::History(const HttpRequest& request) {
   }
   return FromAllMembers({Asked::kHistory, steps}, [nodes](admin::MemberAnswers answers) {
     std::erase_if(answers, [&](const admin::MemberAnswer& answer) {
-      return !nodes.empty() && std::ranges::count(nodes, answer.node) == 0;
+      return !nodes.empty() && !std::ranges::contains(nodes, answer.node);
     });
     return admin::HistoryJson(answers);
   });

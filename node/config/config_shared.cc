@@ -24,7 +24,7 @@ SettingState ConfigStore::StateOf(const Directive& directive) const {
                      .value = Shown(directive),
                      .sensitive = directive.Has(kSensitive),
                      .shareable = directive.IsShareable()};
-  if (std::ranges::count(loaded_, &directive) > 0) state.origin = SettingOrigin::kFile;
+  if (std::ranges::contains(loaded_, &directive)) state.origin = SettingOrigin::kFile;
   return WithChanges(std::move(state));
 }
 

@@ -33,7 +33,7 @@ std::optional<std::string> ParseHost(std::string_view text) {
     std::string address(text.substr(1, text.size() - 2));
     in6_addr unused{};
     if (inet_pton(AF_INET6, address.c_str(), &unused) != 1) return std::nullopt;
-    if (address.find('\0') != std::string::npos) return std::nullopt;
+    if (address.contains('\0')) return std::nullopt;
     return address;
   }
   // Docker Compose puts underscores into the names of its containers.

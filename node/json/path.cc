@@ -88,8 +88,7 @@ class PathParser {
 
   // Skips blanks. Returns NUL at the end.
   char Peek() {
-    while (!rest_.empty() && rest_[0] <= ' ' && kBlanks.find(rest_[0]) != std::string_view::npos)
-      rest_.remove_prefix(1);
+    while (!rest_.empty() && rest_[0] <= ' ' && kBlanks.contains(rest_[0])) rest_.remove_prefix(1);
     return rest_.empty() ? '\0' : rest_[0];
   }
 
@@ -175,7 +174,7 @@ class PathParser {
     while (size < rest_.size() && rest_[size] != quote[0]) size += rest_[size] == '\\' ? 2 : 1;
     const std::string_view content = Take(std::min(size, rest_.size()));
     Expect(quote);
-    if (!status_.ok() || content.find('\\') == std::string_view::npos) return content;
+    if (!status_.ok() || !content.contains('\\')) return content;
     Value name = ParseJson(InDoubleQuotes(content), "a string with the escapes of JSON");
     if (!status_.ok()) return content;
     return path_.unescaped_names_.emplace_front(std::move(name)).view().string();

@@ -132,8 +132,7 @@ bool IsUtf8(std::string_view text) {
 absl::StatusOr<Value> ParseText(std::string_view text) {
   if (text.size() > kDocumentBytesMax) return absl::InvalidArgumentError(kTooLarge);
   Builder builder;
-  ReaderEvents events(builder, kDepthMax,
-                      !IsAscii(text) || text.find("\\u") != std::string_view::npos);
+  ReaderEvents events(builder, kDepthMax, !IsAscii(text) || text.contains("\\u"));
   Scratch copy;
   copy.Append(text);
   const rapidjson::ParseResult result = events.Read(copy);

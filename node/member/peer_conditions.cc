@@ -19,7 +19,7 @@ void PeerConditions::Update(const std::vector<PeerHealth>& peers, absl::Duration
   }
   if (entries_.size() == peers.size()) return;
   std::erase_if(entries_, [&](const auto& entry) {
-    const bool has_left = std::ranges::count(peers, entry.first, &PeerHealth::node) == 0;
+    const bool has_left = !std::ranges::contains(peers, entry.first, &PeerHealth::node);
     if (has_left) machines_.Set(entry.first, 0);
     return has_left;
   });

@@ -102,13 +102,12 @@ absl::StatusOr<OwnCommand::Outcome> OwnCommand::Run(std::vector<std::string> wor
 }
 
 absl::Status OwnCommand::Check() const {
-  if (std::ranges::count(args_, "-") > 0 || start_folder_ < 0) {
+  if (std::ranges::contains(args_, "-") || start_folder_ < 0) {
     return absl::FailedPreconditionError(
         "the node cannot restart itself: its configuration came from standard input");
   }
   absl::StatusOr<Outcome> outcome = Run({"--help"});
-  if (outcome.ok() && outcome->succeeded &&
-      outcome->output.find(kCheckConfigFlag) != std::string::npos) {
+  if (outcome.ok() && outcome->succeeded && outcome->output.contains(kCheckConfigFlag)) {
     std::vector<std::string> words = args_;
     words.insert(words.begin(), kCheckConfigFlag);
     outcome = Run(std::move(words));

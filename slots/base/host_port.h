@@ -15,7 +15,7 @@ inline constexpr int kBusPortOffset = 10000;
 // Returns "host:port", or "[host]:port" if `host` is an IPv6 address. `port` is a number or a text.
 template <typename Port>
 std::string JoinHostPort(std::string_view host, const Port& port) {
-  const bool ipv6 = host.find(':') != std::string_view::npos;
+  const bool ipv6 = host.contains(':');
   return ipv6 ? StrCat("[", host, "]:", port) : StrCat(host, ":", port);
 }
 

@@ -35,7 +35,7 @@ std::string_view WithoutByteOrderMark(std::string_view text) {
 
 std::vector<std::string_view> TextLines(std::string_view text) {
   text = WithoutByteOrderMark(text);
-  const bool has_line_feeds = text.find('\n') != std::string_view::npos;
+  const bool has_line_feeds = text.contains('\n');
   std::vector<std::string_view> lines;
   while (!text.empty()) {
     const size_t end = LineLength(text, has_line_feeds);

@@ -23,7 +23,7 @@ class StateConfigTest : public StateTest {
     Must(ModuleRequired{{"search", 2}});
     for (uint64_t n = 1; n <= 3; ++n) {
       ModulesReported report{.member = {Node(n), kBoot}};
-      if (std::ranges::count(having, n) > 0) report.modules = {{"search", 2}};
+      if (std::ranges::contains(having, n)) report.modules = {{"search", 2}};
       Must(report);
     }
   }

@@ -102,7 +102,7 @@ std::vector<HostPort> ScrapeTargets(const setup::Inventory& inventory,
       targets.push_back({node->host(), static_cast<uint16_t>(node->http_port())});
   }
   for (const setup::Host& host : inventory.hosts()) {
-    if (std::ranges::count(status.nodes(), host.address(), &wire::Node::host) > 0) continue;
+    if (std::ranges::contains(status.nodes(), host.address(), &wire::Node::host)) continue;
     const uint32_t first = inventory.cluster().port() + setup::kMachineHttpOffset;
     for (uint32_t i = 0; i < std::max(host.nodes(), 1u); ++i)
       targets.push_back({host.address(), static_cast<uint16_t>(first + i)});

@@ -36,7 +36,7 @@ void AwaitFounders(const Invocation& cli, const std::vector<HostPort>& founders,
   const auto await = [&](const HostPort& founder) -> std::string {
     for (; cli.environment.now() < end; cli.environment.sleep(kPause)) {
       const auto layout = LayoutFinder(founder, open, LayoutRights::kOperator).Ask();
-      if (layout.ok() && std::ranges::count(Routes(*layout).owner, Routes::kNobody) == 0) return "";
+      if (layout.ok() && !std::ranges::contains(Routes(*layout).owner, Routes::kNobody)) return "";
     }
     return absl::StrCat("slotmesh: warning: ", ToText(founder), " has not confirmed the slots.\n");
   };

@@ -190,7 +190,7 @@ absl::StatusOr<size_t> CopiesNeededForWrites(const ClusterClient& cluster,
 }
 
 bool StoppingMembers::Has(const wire::Node& node) const {
-  return std::ranges::count(members, node.id(), &wire::Node::id) > 0;
+  return std::ranges::contains(members, node.id(), &wire::Node::id);
 }
 
 std::string ClaimStop(const wire::ClusterStatus& status, const StoppingMembers& stopping,

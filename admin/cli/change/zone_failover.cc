@@ -263,7 +263,7 @@ absl::Status ZoneFailover::Promote(const Members& successors) {
   for (size_t i = 0; i < results.size(); ++i) {
     status.Update(NamingMember(*successors[i], results[i]));
     const std::string name = AddressText(*successors[i]);
-    if (!results[i].ok() || std::ranges::count(outcome_.promoted, name) > 0) continue;
+    if (!results[i].ok() || std::ranges::contains(outcome_.promoted, name)) continue;
     outcome_.promoted.push_back(name);
     environment_.report(name + " is the primary");
   }

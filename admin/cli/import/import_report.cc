@@ -50,7 +50,7 @@ std::string DifferencesText(const Differences& found) {
     absl::StrAppendFormat(&text, "  %-9s the function library '%s'\n", KeyMatchName(match),
                           PrintableText(name));
   }
-  if (std::ranges::count(found.examples, KeyMatch::kRounded, &ComparedKey::match) > 0) {
+  if (std::ranges::contains(found.examples, KeyMatch::kRounded, &ComparedKey::match)) {
     text +=
         "A rounded JSON document had a number that fits neither a 64-bit integer nor a double.\n"
         "Store such numbers as strings, or copy without --verify.\n";

@@ -250,7 +250,7 @@ class InitRun {
     RETURN_IF_ERROR(folder_.Write(inventory_, passwords_, ca_key_));
     for (const setup::Host& host : stored_.hosts()) {
       std::error_code ignored;
-      if (std::ranges::count(inventory_.hosts(), host.name(), &setup::Host::name) == 0)
+      if (!std::ranges::contains(inventory_.hosts(), host.name(), &setup::Host::name))
         std::filesystem::remove(folder_.BundleFile(host), ignored);
     }
     if (!live_.nodes().empty()) {

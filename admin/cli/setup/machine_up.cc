@@ -241,7 +241,7 @@ absl::Status ApplyMachinePlan(const Invocation& cli, const LocalNodes& nodes, Ma
   for (const uint16_t port : PortsOf(plan->next)) {
     const HostPort address{setup::AddressOf(plan->next), port};
     RETURN_IF_ERROR(AwaitLocalNode(nodes, open, address, serial, cli.environment));
-    if (std::ranges::count(plan->to_start, port) == 0)
+    if (!std::ranges::contains(plan->to_start, port))
       WithdrawStop(address, connect, cli.environment);
     if (plan->next.joined()) WarnIfNoMember(address, open, cli.environment);
   }

@@ -60,7 +60,7 @@ absl::Status ParseInto(const Option& option, const std::string& text, absl::Dura
 absl::Status ParseInto(const Option& option, const std::string& text, std::string* value) {
   if (option.non_empty && text.empty())
     return absl::InvalidArgumentError(DisplayName(option) + ": the value is empty");
-  if (!option.choices.empty() && std::ranges::count(option.choices, text) == 0) {
+  if (!option.choices.empty() && !std::ranges::contains(option.choices, text)) {
     return WithAdvice(WrongValue(option, Alternatives(option.choices), text),
                       DidYouMean(text, option.choices));
   }

@@ -60,7 +60,7 @@ absl::Status UnknownCommand(const Subcommand& parent, const std::string& word) {
   }
   std::string advice = DidYouMean(word, known);
   for (const auto& [theirs, ours] : kCounterparts) {
-    if (word == theirs && std::ranges::count(known, ours) > 0)
+    if (word == theirs && std::ranges::contains(known, ours))
       advice = StrCat("For ", theirs, " of redis-cli --cluster, use slotmesh ", ours, ".");
   }
   return UsageError("there is no command " + QuotedArgument(word), advice);
@@ -170,7 +170,7 @@ class ArgumentParser {
       return option.required ? UsageError(name + " is required") : absl::OkStatus();
     parsed_.given.insert(name);
     // CLI11 takes "--name=" for the plain flag, but it rather comes from an unset shell variable.
-    if (option.optional_value && std::ranges::count(scanned_.for_parser, name + "=") > 0)
+    if (option.optional_value && std::ranges::contains(scanned_.for_parser, name + "="))
       return UsageError(name + ": the value is empty");
     if (option.optional_value) return StoreChoices(option, words);
     if (option.is_flag()) return absl::OkStatus();

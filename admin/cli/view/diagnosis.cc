@@ -110,7 +110,7 @@ Finding BusyFinding(const std::string& address, std::string_view error) {
                   .consequence = "Requests to it fail with BUSY.",
                   .advice = "Wait until its command ends."};
   for (const std::string_view kill : {"SCRIPT KILL", "FUNCTION KILL"}) {
-    if (error.find(kill) == std::string_view::npos) continue;
+    if (!error.contains(kill)) continue;
     finding.advice = "Kill it. If it has written, add FORCE, which keeps its writes so far";
     finding.command = StrCat("slotmesh call ", ShellWord(address), " ", kill);
   }

@@ -71,7 +71,7 @@ NodeRefs FindOverruled(const Survey& survey, const wire::ClusterStatus& status,
     const bool decides =
         own != nullptr && !own->remembered() && own->log() == status.log() &&
         !Reports(*own, {State::kLedgerMissing, State::kMajorityAway, State::kNoLeader});
-    const bool left_out = std::ranges::count(unheard, &node) > 0 &&
+    const bool left_out = std::ranges::contains(unheard, &node) &&
                           !AwaitsRecovery(survey, node, status) && !(asks_all && own != nullptr);
     if (decides || left_out) overruled.push_back(&node);
   }
@@ -151,7 +151,7 @@ void ProtectRunningMembers(const Survey& survey, absl::Time now, wire::ClusterSt
   });
   const auto is_replaced = [&](const wire::Finding& finding) {
     return IsOneOf(finding, {State::kNodeDown}) &&
-           std::ranges::count(cut_off, finding.node(), &wire::Node::id) > 0;
+           std::ranges::contains(cut_off, finding.node(), &wire::Node::id);
   };
   findings.erase(std::remove_if(findings.begin(), findings.end(), is_replaced), findings.end());
   AddCutOff(survey, cut_off, now, status);

@@ -37,8 +37,7 @@ struct UserVariants {
 };
 
 Holders Without(Holders nodes, const Holders& others) {
-  std::erase_if(nodes,
-                [&](const wire::Node* node) { return std::ranges::count(others, node) > 0; });
+  std::erase_if(nodes, [&](const wire::Node* node) { return std::ranges::contains(others, node); });
   return nodes;
 }
 

@@ -163,7 +163,7 @@ class TestCluster {
   }
   static bool GivesSlotsTo(const LayoutStep& step, const std::vector<slots::ShardId>& shards) {
     return std::ranges::any_of(
-        step.plan, [&](const Move& move) { return std::ranges::count(shards, move.to) > 0; });
+        step.plan, [&](const Move& move) { return std::ranges::contains(shards, move.to); });
   }
 
   void Apply(const LayoutStep& step) {

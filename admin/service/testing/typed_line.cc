@@ -60,7 +60,7 @@ TypedLine::TypedLine(const std::string& line) : words(absl::StrSplit(line, ' '))
 }
 
 bool TypedLine::Has(const std::string& option) const {
-  return std::ranges::count(words, option) > 0;
+  return std::ranges::contains(words, option);
 }
 
 std::string TypedLine::After(const std::string& option) const {

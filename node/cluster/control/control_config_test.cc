@@ -152,9 +152,8 @@ TEST_F(ControlConfig, ClearingLeavesNoEntryThatAnOlderBuildCannotRead) {
   ASSERT_EQ(Await(Append(0, "a")), absl::OkStatus());
   const std::string digest(ConfigOf(0).decided.bytes());
   const auto has_entry = [&](int host) {
-    return std::ranges::any_of(sim_->CopyFolder(host).disks[0], [&](const auto& file) {
-      return file.second.find(digest) != std::string::npos;
-    });
+    return std::ranges::any_of(sim_->CopyFolder(host).disks[0],
+                               [&](const auto& file) { return file.second.contains(digest); });
   };
   ASSERT_TRUE(has_entry(0));
   sim_->ChangeConfig(0, {.expected = ConfigOf(0).decided, .clears = true}, nullptr);
@@ -261,7 +260,7 @@ class RandomConfigChanges : public ControlConfig {
     int acknowledged = 0;
     for (size_t i = 0; i < outcomes.size(); ++i) {
       const absl::Status status = outcomes[i]->value_or(absl::UnavailableError("crashed"));
-      const bool applied = final.find(StrCat("<", i, ",")) != std::string::npos;
+      const bool applied = final.contains(StrCat("<", i, ","));
       EXPECT_TRUE(applied == status.ok() || absl::IsUnavailable(status)) << i << ": " << status;
       acknowledged += status.ok() ? 1 : 0;
     }

@@ -32,7 +32,7 @@ std::string FirstFinding(FaultSearchOptions options) {
 }
 
 bool Finds(const FaultSearchOptions& options, const std::string& finding) {
-  return FirstFinding(options).find(finding) != std::string::npos;
+  return FirstFinding(options).contains(finding);
 }
 
 TEST(FaultSearchTest, NoFaultOrPairOfFaultsStopsTheClusterOrLosesAWrite) {

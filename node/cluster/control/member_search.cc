@@ -11,8 +11,7 @@ namespace slotmesh::node {
 namespace {
 
 bool IsIpAddress(const std::string& host) {
-  return host.find(':') != std::string::npos ||
-         host.find_first_not_of("0123456789.") == std::string::npos;
+  return host.contains(':') || host.find_first_not_of("0123456789.") == std::string::npos;
 }
 
 bool IsVoter(const ControlFacts& facts) {

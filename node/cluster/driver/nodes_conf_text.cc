@@ -29,7 +29,7 @@ std::optional<uint16_t> ParsePort(std::string_view text) {
 // Empty text stays empty. An IPv6 address may have brackets.
 std::optional<std::string> ParseOptionalHost(std::string_view text) {
   if (text.empty()) return std::string();
-  const bool bare_v6 = text.find(':') != std::string_view::npos && !text.starts_with('[');
+  const bool bare_v6 = text.contains(':') && !text.starts_with('[');
   return ParseHost(bare_v6 ? StrCat("[", text, "]") : std::string(text));
 }
 
@@ -75,7 +75,7 @@ std::string_view ParseLine(std::string_view line, ListedNodes* nodes) {
 void AppendField(std::string_view name, std::string_view value, std::string* text) {
   const bool plain = std::all_of(value.begin(), value.end(), [](char c) {
     return absl::ascii_isalnum(static_cast<unsigned char>(c)) ||
-           std::string_view("-._:/").find(c) != std::string_view::npos;
+           std::string_view("-._:/").contains(c);
   });
   if (plain && !value.empty()) *text += StrCat(",", name, "=", value);
 }

@@ -25,7 +25,7 @@ RotatedSecret RotatedSecret::For(const ConfigState& state, std::string_view conf
   if (configured.empty()) return state.inherited ? RotatedSecret() : secret;
   if (secret.current.empty()) return {};
   const bool known = configured == secret.current || configured == secret.other() ||
-                     std::ranges::count(secret.retired, LibraryDigestOf(configured).ToHex()) > 0;
+                     std::ranges::contains(secret.retired, LibraryDigestOf(configured).ToHex());
   return known ? secret : RotatedSecret();
 }
 

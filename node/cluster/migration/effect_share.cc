@@ -16,7 +16,7 @@ using ShareKind = EffectShare::Kind;
 // tip tells clients the same. A count before the keys, as in MSETEX, would become wrong.
 bool IsSplittable(const Command& command, const slots::KeyRefs& keys) {
   const auto& tips = command.spec().tips;
-  return keys[0].word == 1 && std::ranges::find(tips, "request_policy:multi_shard") != tips.end();
+  return keys[0].word == 1 && std::ranges::contains(tips, "request_policy:multi_shard");
 }
 
 EffectShare ShareOfHashSlots(const Command& command, Args words, const slots::SlotSet& moving) {

@@ -93,7 +93,7 @@ void MemberConfig::InspectFiles(int64_t now_ns) {
   CheckFileRoles(files_->roles(), deps_.engine.access, &conflicts_);
   CheckPrimaryAuth(files_->primaryauth(), deps_.engine.config, deps_.engine.access, &conflicts_);
   for (const std::string& conflict : conflicts_.descriptions) {
-    if (std::ranges::count(before.descriptions, conflict) > 0) continue;
+    if (std::ranges::contains(before.descriptions, conflict)) continue;
     deps_.log.Warning(StrCat("This node has not applied ", conflict,
                              ". Update the files, because they apply if it loses its directory."));
   }

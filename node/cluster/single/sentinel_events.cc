@@ -15,7 +15,7 @@ constexpr std::string_view kSwitchChannel = "+switch-master";
 }  // namespace
 
 void SentinelEvents::NoteService(std::string_view name) {
-  if (name.size() > kNameBytesMax || std::ranges::count(services_, name) > 0) return;
+  if (name.size() > kNameBytesMax || std::ranges::contains(services_, name)) return;
   if (services_.size() == kServicesMax) services_.pop_front();
   services_.emplace_back(name);
 }

@@ -8,7 +8,7 @@ namespace {
 
 bool AcceptsAllPasswordsOf(const AclUser& user, const AclUser& other) {
   const auto is_known = [&user](const std::string& hash) {
-    return std::ranges::count(user.password_hashes(), hash) > 0;
+    return std::ranges::contains(user.password_hashes(), hash);
   };
   return user.needs_no_password() ||
          (!other.needs_no_password() && std::ranges::all_of(other.password_hashes(), is_known));

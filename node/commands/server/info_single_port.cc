@@ -107,7 +107,7 @@ OwnedArgs InfoRequest(const Client& client, int database, Args words) {
   std::string text = StrCat(database);
   for (const std::string_view word : words) {
     // A word with a space names no section, but its parts might.
-    text += StrCat(" ", word.empty() || word.find(' ') != std::string_view::npos ? "?" : word);
+    text += StrCat(" ", word.empty() || word.contains(' ') ? "?" : word);
   }
   return OwnedArgs({client.single.namespace_name, text});
 }

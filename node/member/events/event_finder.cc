@@ -108,7 +108,7 @@ class EventFinder {
         Observe(former + " had restarted", event);
       } else if (peer != nullptr && peer->state != gossip::State::kAlive) {
         Observe(former + " stopped answering", event);
-      } else if (std::ranges::count(shard.in_sync, old->primary) > 0) {
+      } else if (std::ranges::contains(shard.in_sync, old->primary)) {
         event.cause = "handed over on request, at a shutdown or at a script's limit";
       } else {
         event.cause = "forced, or the primary was out of reach";
@@ -192,7 +192,7 @@ class EventFinder {
                                                  : " was reset";
       const std::pair change(EventText(key.name), DescribeRecord(key) + what);
       auto& list = changes[is_user ? EventKind::kUser : EventKind::kSetting];
-      if (list.size() > kListedMax || std::ranges::count(list, change) == 0) list.push_back(change);
+      if (list.size() > kListedMax || !std::ranges::contains(list, change)) list.push_back(change);
     }
     for (const auto& [kind, list] : changes) {
       if (list.size() > kListedMax) {

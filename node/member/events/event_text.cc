@@ -76,7 +76,7 @@ bool MayShowSetting(std::string_view name, std::string_view value) {
 
 std::optional<AuditedRequest> DescribeAuditedCommand(std::string_view full_name, Args args,
                                                      int database) {
-  const Args words = args.subspan(full_name.find('|') == std::string_view::npos ? 1 : 2);
+  const Args words = args.subspan(full_name.contains('|') ? 2 : 1);
   const std::string_view first = words.empty() ? "" : words[0];
   if (full_name == "cluster|migration" && EqualsIgnoreCase(first, "status")) return std::nullopt;
   if (full_name == "acl|log" && !EqualsIgnoreCase(first, "reset")) return std::nullopt;

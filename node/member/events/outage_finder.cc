@@ -61,7 +61,7 @@ class OutageFinder::Witness {
       const slots::ShardInfo* const old = before.ShardOf(node);
       const slots::ShardInfo* const shard = old == nullptr ? nullptr : map_.FindShard(old->id);
       if (shard == nullptr || old->primary != node || shard->primary == node) continue;
-      const bool handed_over = std::ranges::count(shard->in_sync, node) > 0;
+      const bool handed_over = std::ranges::contains(shard->in_sync, node);
       if (handed_over || old->slots.empty()) continue;
       events->push_back(ShardDown(*old, ""));
       for (ClusterEvent& event : *events) {

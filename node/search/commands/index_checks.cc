@@ -60,7 +60,7 @@ bool MayExpireIndexOrReply(CommandContext& ctx, const Definition& definition) {
 
 bool CanReadDocumentsOrReply(CommandContext& ctx, const Definition& definition) {
   const ExtensionTypes* const types = ctx.engine().type_settings.extension_types;
-  if (!definition.on_json || (types != nullptr && std::ranges::count(*types, &JsonType()) > 0))
+  if (!definition.on_json || (types != nullptr && std::ranges::contains(*types, &JsonType())))
     return true;
   ctx.reply().Error(
       "ERR ON JSON needs the built-in JSON, which is off or replaced by a module. A JSON module "

@@ -19,7 +19,7 @@ struct Fragment {
 
 template <typename Options>
 bool Concerns(const std::optional<Options>& options, FieldId field) {
-  return options && (options->fields.empty() || std::ranges::count(options->fields, field) > 0);
+  return options && (options->fields.empty() || std::ranges::contains(options->fields, field));
 }
 
 // Keeps the fragments with the most matches, in the order of the text. Each then gets as many words
@@ -107,7 +107,7 @@ const Highlighter::Terms& Highlighter::TermsOf(FieldId field) {
   if (!is_new) return terms;
   for (const TermGroup& group : plan_.groups) {
     // Tags and negated words have no weight.
-    if (group.weight == 0 || std::ranges::count(group.fields, field) == 0) continue;
+    if (group.weight == 0 || !std::ranges::contains(group.fields, field)) continue;
     if (group.pattern.form != Pattern::Form::kExact) {
       terms.patterns.push_back(&group.pattern);
     } else {

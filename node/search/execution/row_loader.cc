@@ -40,7 +40,7 @@ RowLoader::RowLoader(const Request& request, bool early, Workspace& workspace)
     const bool may_be_path =
         request.definition->on_json &&
         (column.identifier.starts_with('$') ||
-         std::ranges::count(request.definition->fields, column.identifier, &Field::identifier) > 0);
+         std::ranges::contains(request.definition->fields, column.identifier, &Field::identifier));
     const bool is_path =
         may_be_path &&
         paths_.emplace_front().Parse(path_texts_.emplace_front(PathOf(column.identifier))).ok();

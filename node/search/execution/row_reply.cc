@@ -63,8 +63,7 @@ void RowReply::ForEachProperty(ConstRow row, const Visit& visit) const {
   Cell value;
   for (std::string_view rest = row[*request_.all_fields].text;
        TakeCell(&rest, &name) && TakeCell(&rest, &value);) {
-    if (std::ranges::count(request_.shown, name.text, &Property::name) == 0)
-      visit(name.text, value);
+    if (!std::ranges::contains(request_.shown, name.text, &Property::name)) visit(name.text, value);
   }
 }
 

@@ -130,7 +130,7 @@ bool OnlyCounts(const Request& request) {
 
 bool ReadsScores(const Request& request) {
   return !OnlyCounts(request) &&
-         std::ranges::count(request.columns, Column::Source::kScore, &Column::source) > 0;
+         std::ranges::contains(request.columns, Column::Source::kScore, &Column::source);
 }
 
 }  // namespace

@@ -59,7 +59,7 @@ std::optional<Answer> LabelPass::CheckCall() const {
     return Answer{CallOutcome::kFailed, "ERR A node of the cluster lacks this database"};
   // The index knows nothing of a module's series, so the answer would omit them.
   const ExtensionTypes* const types = engine.type_settings.extension_types;
-  if (types == nullptr || std::ranges::count(*types, &timeseries::SeriesType()) == 0) {
+  if (types == nullptr || !std::ranges::contains(*types, &timeseries::SeriesType())) {
     return Answer{
         CallOutcome::kFailed,
         "ERR On a node of the cluster, the built-in time series are off or replaced by a module"};

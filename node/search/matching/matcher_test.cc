@@ -165,7 +165,7 @@ struct ModelDoc {
 
   bool Satisfies(const Clause& clause) const {
     const auto holds = [&](const Clause& child) { return Satisfies(child); };
-    const auto has = [&](const std::string& part) { return body.find(part) != std::string::npos; };
+    const auto has = [&](const std::string& part) { return body.contains(part); };
     const auto text = [](const Clause& word) { return word.patterns[0].text; };
     if (clause.slop) return has(text(clause.children[0]) + " " + text(clause.children[1]));
     if (clause.type == Clause::Type::kAnd) return std::ranges::all_of(clause.children, holds);

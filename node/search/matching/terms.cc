@@ -21,7 +21,7 @@ bool Fits(const Pattern& pattern, std::string_view term) {
     case Pattern::Form::kSuffix:
       return term.ends_with(pattern.text);
     case Pattern::Form::kInfix:
-      return term.find(pattern.text) != std::string_view::npos;
+      return term.contains(pattern.text);
     case Pattern::Form::kWildcard:
       return MatchesWildcard(pattern.text, term);
     case Pattern::Form::kFuzzy:

@@ -83,7 +83,7 @@ class QueryParser {
     for (; !in_.SkipBlanks().empty(); in_.Seek(in_.offset() + 1)) {
       const char c = in_.rest()[0];
       if (c == '\0') continue;
-      if (!SeparatesWords(c) || kOperators.find(c) != std::string_view::npos) return c;
+      if (!SeparatesWords(c) || kOperators.contains(c)) return c;
       if (in_.Sees("=>") || (!is_dialect_1() && Scanner(in_).Quoted('\''))) return c;
     }
     return '\0';

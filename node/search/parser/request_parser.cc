@@ -105,7 +105,7 @@ class RequestParser {
     if (!error_.ok()) return;
     options_.dialect = 2;  // FT.HYBRID has no other.
     const auto has = [&](StepWords::Type type) {
-      return std::ranges::count(steps_, type, &StepWords::type) > 0;
+      return std::ranges::contains(steps_, type, &StepWords::type);
     };
     const bool has_load = has(StepWords::Type::kLoad) || has(StepWords::Type::kLoadAll);
     StepBuilder builder(request_, error_);

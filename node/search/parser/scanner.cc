@@ -52,7 +52,7 @@ size_t Scanner::WordSize(std::string_view also) const {
   const std::string_view text = rest();
   size_t size = 0;
   for (; size < text.size(); ++size) {
-    if (SeparatesWords(text[size]) && also.find(text[size]) == std::string_view::npos) break;
+    if (SeparatesWords(text[size]) && !also.contains(text[size])) break;
     if (text[size] == '\\' && size + 1 < text.size()) ++size;
   }
   return size;

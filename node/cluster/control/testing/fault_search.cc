@@ -120,7 +120,7 @@ class FaultSearch {
     while (faults.size() < count) {
       const auto fault =
           static_cast<SearchedFault>(Draw(static_cast<int>(SearchedFault::kLast) + 1));
-      if (std::ranges::count(faults, fault) == 0) faults.push_back(fault);
+      if (!std::ranges::contains(faults, fault)) faults.push_back(fault);
     }
     single_ = count == 1;
     return faults;
