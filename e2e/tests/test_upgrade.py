@@ -313,6 +313,28 @@ class UpgradeTest(E2eTest):
         cluster.slotmesh("config", "clear", "--yes")
         self.restart(last, old)
 
+    def test_the_nodes_go_back_to_0_2_after_their_roles_are_deleted(self) -> None:
+        cluster = Cluster(self.settings, self.path("roles"), 3, {"appendonly": "yes"})
+        self.start_released(cluster)
+        if predates_0_2(cluster.nodes[0]):
+            self.skipTest("the release is older than 0.2.0")
+        for node in cluster.nodes:
+            self.restart(node, self.settings.node_binary)
+        wait_until(lambda: cluster.slotmesh("users", "set", "--role", "reader", "~*", "+get"),
+                   SECONDS, "all members know roles")
+        cluster.slotmesh("users", "set", "app", "on", "nopass", "role=reader")
+        # The way back is as docs/operating/upgrades.md says.
+        cluster.slotmesh("users", "set", "app", "resetroles", "~*", "+get")
+        cluster.slotmesh("users", "delete", "--role", "reader", "--yes")
+        for node in cluster.nodes:
+            self.restart(node, self.settings.old_node_binary)
+        wait_until(lambda: cluster.slotmesh("users", "set", "later", "on"), SECONDS, "a change")
+        for node in cluster.nodes:
+            wait_until(lambda node=node: b"later" in node.call("ACL", "USERS"), SECONDS, "a user")
+            self.assertEqual(node.call("ACL", "USERS"), [b"app", b"default", b"later"])
+            self.assertEqual(node.call("ACL", "DRYRUN", "app", "GET", "key"), "OK")
+        wait_until(lambda: cluster.slotmesh("check"), SECONDS, "the cluster has no error")
+
     def test_clients_lose_nothing_while_nodes_go_forward_and_one_goes_back(self) -> None:
         old, new = self.settings.old_node_binary, self.settings.node_binary
         cluster = SinglePortCluster(self.settings, self.path("traffic"), 6, OPTIONS)
