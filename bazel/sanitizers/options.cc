@@ -13,10 +13,11 @@ extern "C" {
 
 // A report ends the process with a signal, which no test takes for an ordinary failure. The
 // node reports SIGSEGV itself. An impossible allocation returns null, as with jemalloc. A test runs
-// dozens of nodes, so each holds back less freed memory than the default of 256 MB.
+// dozens of nodes, so each holds back less freed memory than the default of 256 MB. Some tests
+// preload a library, such as that of a failing disk, which then precedes the runtime.
 const char* __asan_default_options() {
   return "abort_on_error=1:handle_segv=0:allocator_may_return_null=1:quarantine_size_mb=32:"
-         "malloc_context_size=8";
+         "malloc_context_size=8:verify_asan_link_order=0";
 }
 
 const char* __ubsan_default_options() { return "abort_on_error=1:print_stacktrace=1"; }
