@@ -42,12 +42,28 @@ grouped_library(
         "helpers.h",
         source,
     ],
-    # The peers load the recorder too, and have no sanitizer's runtime.
-    copts = ["-fno-sanitize=all"] if source == "recorder.c" else [],
 ) for source in glob(
     ["*.c"],
-    exclude = ["bundled_library.c"],
+    exclude = [
+        "bundled_library.c",
+        "recorder.c",
+    ],
 )]
+
+# The peers load this module too, and cannot load a sanitizer's runtime. GCC counts that among its
+# default libraries.
+slotmesh_module(
+    name = "recorder",
+    srcs = [
+        "helpers.h",
+        "recorder.c",
+    ],
+    copts = ["-fno-sanitize=all"],
+    linkopts = [
+        "-nodefaultlibs",
+        "-lc",
+    ],
+)
 
 cc_binary(
     name = "libbundled_library.so",
