@@ -106,10 +106,6 @@ std::vector<Part> CutsAt(absl::Span<const ShardLog> logs, int64_t ms) {
   return std::ranges::includes(shards, newest.shards) ? cuts : std::vector<Part>();
 }
 
-bool Lists(const std::vector<slots::Slot>& list, slots::Slot slot) {
-  return std::ranges::contains(list, slot);
-}
-
 // A slot that cannot be taken from its owner's cut at the wanted moment.
 struct Displaced {
   const ShardLog* log = nullptr;
@@ -143,7 +139,7 @@ void PrecedeTarget(slots::Slot slot, int64_t safe_ms, Displaced* source) {
   bool closed = false;
   source->log->ForEachStateBefore(source->ms, [&](const StateChange& change) {
     if (!change.state.slots.Contains(slot)) return false;
-    closed = !Lists(change.state.open, slot);
+    closed = !std::ranges::contains(change.state.open, slot);
     if (closed) return false;
     earlier.ms = std::min(earlier.ms, std::max(change.ms - 1, safe_ms));
     return change.ms > safe_ms;
@@ -166,7 +162,7 @@ absl::Status AddDisplaced(const DisplacedSlots& displaced, int64_t slack_ms,
     const auto fits = std::ranges::find_if(*parts, [&](const Part& part) {
       return part.log == source.log && !part.overlay && part.cut.ms <= source.ms &&
              part.cut.ms >= source.ms - slack_ms && part.cut.state->slots.Contains(slot) &&
-             (source.has_overlay || !Lists(part.cut.state->open, slot));
+             (source.has_overlay || !std::ranges::contains(part.cut.state->open, slot));
     });
     if (fits != parts->end()) {
       fits->slots.Add(slot);
@@ -230,9 +226,13 @@ absl::StatusOr<RestorePlan> PlanRestore(absl::Span<const ShardLog> logs, int64_t
   const int64_t slack_ms = plan.skew_ms + kUnmeasuredSkewMillis;
   for (Part& overlay : overlays) overlay = {overlay.log, overlay.cut, {}, /*overlay=*/true};
   for (auto& [slot, source] : displaced) {
-    if (Lists(source.state->open, slot)) PrecedeTarget(slot, ms - slack_ms, &source);
+    if (std::ranges::contains(source.state->open, slot)) {
+      PrecedeTarget(slot, ms - slack_ms, &source);
+    }
     for (Part& overlay : overlays) {
-      if (source.has_overlay && Lists(overlay.cut.state->importing, slot)) overlay.slots.Add(slot);
+      if (source.has_overlay && std::ranges::contains(overlay.cut.state->importing, slot)) {
+        overlay.slots.Add(slot);
+      }
     }
   }
   RETURN_IF_ERROR(AddDisplaced(displaced, slack_ms, &plan.parts));

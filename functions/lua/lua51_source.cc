@@ -227,8 +227,9 @@ class SourceReader {
 }  // namespace
 
 std::optional<std::string> AdaptSource(std::string_view source) {
-  const auto has = [source](std::string_view text) { return source.contains(text); };
-  if (!has("\\") && !(has(kArg) && has(kDots))) return std::nullopt;
+  if (!source.contains('\\') && !(source.contains(kArg) && source.contains(kDots))) {
+    return std::nullopt;
+  }
   const std::vector<Edit> edits = SourceReader(source).Read();
   if (edits.empty()) return std::nullopt;
   std::string text;

@@ -64,7 +64,8 @@ TEST_F(SpillQueueTest, ReleasesWhatItHasSpilledAndReadsBackOnlyItsHead) {
   const std::string bytes(10 * SpillQueue::kHeadBytesMax, 'x');
   const std::weak_ptr<const void> piece = Push(queue, bytes);
   queue.Spill();
-  while (!piece.expired()) std::this_thread::yield();
+  while (!piece.expired() && warnings_ == 0) std::this_thread::yield();
+  ASSERT_EQ(warnings_, 0) << "the queue could not write to " << testing::TempDir();
   EXPECT_EQ(queue.tail_bytes(), 0U);
   EXPECT_EQ(snapshots_.buffers().spilled_bytes(), bytes.size());
   while (queue.size() > 0) {

@@ -165,14 +165,15 @@ struct ModelDoc {
 
   bool Satisfies(const Clause& clause) const {
     const auto holds = [&](const Clause& child) { return Satisfies(child); };
-    const auto has = [&](const std::string& part) { return body.contains(part); };
     const auto text = [](const Clause& word) { return word.patterns[0].text; };
-    if (clause.slop) return has(text(clause.children[0]) + " " + text(clause.children[1]));
+    if (clause.slop) {
+      return body.contains(text(clause.children[0]) + " " + text(clause.children[1]));
+    }
     if (clause.type == Clause::Type::kAnd) return std::ranges::all_of(clause.children, holds);
     if (clause.type == Clause::Type::kOr) return std::ranges::any_of(clause.children, holds);
     if (clause.type == Clause::Type::kNot) return !holds(clause.children[0]);
     if (clause.type == Clause::Type::kTags) return kind == text(clause);
-    if (clause.type == Clause::Type::kWord) return has(text(clause));
+    if (clause.type == Clause::Type::kWord) return body.contains(text(clause));
     return price >= clause.numbers.min && price <= clause.numbers.max;
   }
 
