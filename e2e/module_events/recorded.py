@@ -25,9 +25,13 @@ _OPTIONS: dict[str, object] = {
 
 
 class RecordedNode(Node):
-    def __init__(self, settings: Settings, folder: str, cluster: bool) -> None:
+    def __init__(self, kind: str, settings: Settings, folder: str, cluster: bool) -> None:
         super().__init__(settings, folder, _OPTIONS, cluster)
+        self._kind = kind
         self._taken = 0
+
+    def __repr__(self) -> str:
+        return f"{self._kind} {super().__repr__()}"
 
     def new_lines(self) -> list[str]:
         with open(os.path.join(self.folder, "events.log"), encoding="ascii") as log:
@@ -58,7 +62,7 @@ class Recording:
         self._folder = os.path.join(folder, kind)
 
     def start(self, cluster: bool = False) -> RecordedNode:
-        node = RecordedNode(self.settings, self._folder, cluster)
+        node = RecordedNode(self.kind, self.settings, self._folder, cluster)
         self.cleanups.callback(node.release)
         node.start()
         return node

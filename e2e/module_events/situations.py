@@ -1,11 +1,15 @@
 """The situations through which each kind of server is led. Each function starts its own nodes."""
 
+import time
+
 from harness.cluster import Cluster
 from harness.slots import hash_slot
 from harness.waits import wait_until
 from module_events.recorded import RecordedNode, Recording
 
 _END_OF_DEPARTURE = {"slotmesh": "trim end", "valkey": "notify del", "redis": "trim background"}
+# The peers abandon a manual failover after five seconds. An earlier request would restart it.
+_FAILOVER_RETRY_SECONDS = 7
 
 
 def _fill(node: RecordedNode) -> None:
@@ -147,6 +151,23 @@ def _form(recording: Recording) -> tuple[RecordedNode, RecordedNode, RecordedNod
     return first, second, replica
 
 
+def _fail_over(recording: Recording, replica: RecordedNode) -> None:
+    """A peer gives up if a node stalls, and is asked again. slotmesh gets only one request."""
+    if recording.kind == "slotmesh":
+        replica.call("CLUSTER", "FAILOVER")
+        return
+    retry_at = 0.0
+
+    def promoted() -> bool:
+        nonlocal retry_at
+        if time.monotonic() >= retry_at:
+            retry_at = time.monotonic() + _FAILOVER_RETRY_SECONDS
+            replica.call("CLUSTER", "FAILOVER")
+        return bool(replica.info("replication")["role"] == "master")
+
+    wait_until(promoted, 30, f"{replica} is a primary")
+
+
 def cluster(recording: Recording) -> None:
     first, second, replica = nodes = _form(recording)
     slot = hash_slot("k")
@@ -179,7 +200,7 @@ def cluster(recording: Recording) -> None:
     recording.keep("move by key, replica of the target", replica)
     Cluster.of(recording.settings, list(nodes)).wait_healthy()
 
-    replica.call("CLUSTER", "FAILOVER")
+    _fail_over(recording, replica)
     _await_link(first, replica)
     recording.keep("cluster failover, old primary", first)
     recording.keep("cluster failover, new primary", replica)
