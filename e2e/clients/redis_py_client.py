@@ -17,13 +17,20 @@ def tls_options():
     return {"ssl": True, **{name: os.path.join(folder, file) for name, file in files.items()}}
 
 
+class Cluster(redis.cluster.RedisCluster):
+    def __deepcopy__(self, memo: dict[int, object]) -> "Cluster":
+        """redis-py 4.3 copies its client when it asks a new node for the slots, and fails at the
+        locks with "cannot pickle". Version 4.4 makes no copy."""
+        return self
+
+
 class Library:
     """RedisCluster of redis-py 4.3."""
 
     def connect(self, port, host="127.0.0.1", patience=None):
         """Without patience that ends it waits for ever for a node that is stopped."""
         options = {"decode_responses": True, "socket_timeout": patience, **tls_options()}
-        return redis.cluster.RedisCluster(host=host, port=port, **options)
+        return Cluster(host=host, port=port, **options)
 
     def set(self, cluster, key, value):
         return "OK" if cluster.set(key, value) else "not OK"
