@@ -44,6 +44,10 @@ class TwoPrimariesTest(E2eTest):
         self.client = self.source.connect()
         self.addCleanup(self.client.close)
 
+    def moves_in_status(self) -> Any:
+        """Unlike GETSLOTMIGRATIONS, this includes whole databases."""
+        return json_in(self.cluster.slotmesh("status", "-o", "json"))["migrations"]
+
     def await_state(self, state: str) -> None:
         wait_until(lambda: newest_move(self.source)["state"] == state, SECONDS, state)
 
@@ -69,6 +73,15 @@ class TwoPrimariesTest(E2eTest):
         yield
         self.source.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 0)
 
+    @contextlib.contextmanager
+    def fenced(self) -> Iterator[None]:
+        """Runs the block while the slot of LIST is fenced, before the commit is proposed."""
+        with contextlib.ExitStack() as stack:
+            with self.copied(hash_slot(LIST)):
+                stack.enter_context(self.stopped_target())
+            self.await_state("fenced")
+            yield
+
     def counts(self) -> dict[str, int]:
         counted = self.source.call("unruly.counts")
         return dict(zip(("accepted", "refused", "avoided", "missed"), counted, strict=True))
@@ -81,10 +94,6 @@ class TwoPrimariesTest(E2eTest):
 @slotmesh_only("its slot moves")
 @expand_cases
 class WritesDuringTheWalkTest(TwoPrimariesTest):
-    def moves_in_status(self) -> Any:
-        """Unlike GETSLOTMIGRATIONS, this includes whole databases."""
-        return json_in(self.cluster.slotmesh("status", "-o", "json"))["migrations"]
-
     def hold_walks(self) -> None:
         """A slow save makes the next snapshot wait for its turn."""
         self.source.call("CONFIG", "SET", "rdb-key-save-delay", 100_000)
@@ -215,15 +224,6 @@ class EffectsOfModulesTest(TwoPrimariesTest):
 @slotmesh_only("its fence")
 @expand_cases
 class FenceTest(TwoPrimariesTest):
-    @contextlib.contextmanager
-    def fenced(self) -> Iterator[None]:
-        """Runs the block while the slot of LIST is fenced, before the commit is proposed."""
-        with contextlib.ExitStack() as stack:
-            with self.copied(hash_slot(LIST)):
-                stack.enter_context(self.stopped_target())
-            self.await_state("fenced")
-            yield
-
     def assert_all_accepted_writes_have_moved(self) -> None:
         self.assert_moved()
         self.assertEqual(self.target.call("LLEN", LIST), 1 + self.counts()["accepted"])
@@ -289,6 +289,45 @@ class FenceTest(TwoPrimariesTest):
             length += self.counts()["accepted"]
             self.assertEqual(self.target.call("LLEN", LIST), length)
             self.source, self.target = self.target, self.source
+
+
+@slotmesh_only("its fence")
+class LongFenceTest(TwoPrimariesTest):
+    """The source has a replica, which relays."""
+
+    size = 3
+
+    def test_clients_of_the_single_port_outwait_it_and_their_requests_run_once(self) -> None:
+        self.cluster.create_database(0, self.source)
+        replica = self.cluster.await_replica(self.source)
+        nodes = (self.source, replica)
+        writers = [self.enterContext(node.connect_single()) for node in nodes]
+        transactions = [self.enterContext(node.connect_single()) for node in nodes]
+        for number, connection in enumerate(transactions):
+            connection.pipeline([("MULTI",), ("INCR", f"in-transaction:{number}")])
+
+        self.source.call("DEBUG", "SLOTMIGRATION", "PREVENT-PAUSE", 1)
+        pool = ThreadPoolExecutor()
+        self.addCleanup(pool.shutdown, wait=False)  # After a failure, the move may still be held.
+        move = pool.submit(self.cluster.move_database, 0, self.target)
+        wait_until(lambda: [row["state"] for row in self.moves_in_status()] == ["copying"], SECONDS,
+                   "the database moves")
+        # The slot's move begins later, so the database reaches its fence no later than the slot.
+        with self.fenced():
+            for number, connection in enumerate(writers):
+                connection.send("INCR", f"alone:{number}")
+            for connection in transactions:
+                connection.send("EXEC")
+            self.source.await_field("clients", "blocked_clients", "4")
+            # Without a majority, the source cannot end the fence by aborting the move.
+            replica.process.pause()
+            self.addCleanup(replica.process.resume)
+            # This refusal shows that the others have waited longer than the ordinary port allows.
+            self.assertEqual(self.client.try_call("RPUSH", LIST, "late").code, "TRYAGAIN")
+            replica.process.resume()
+        move.exception()  # Waits for its end. It may have been aborted.
+        self.assertEqual([connection.read() for connection in writers], [1, 1])
+        self.assertEqual([connection.read() for connection in transactions], [[1], [1]])
 
 
 @slotmesh_only("its leases")

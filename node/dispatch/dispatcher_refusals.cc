@@ -87,8 +87,6 @@ bool Dispatcher::CheckQueued(Client& client, const Command& command, Args args) 
 }
 
 void Dispatcher::RefuseParked(Client& client, std::string_view error) {
-  // Clients of the single port do not know TRYAGAIN, so their request waits on.
-  if (client.single_port) return client.host()->Resume(client);
   const OwnedArgs words = std::exchange(client.parked, OwnedArgs());
   const Request request{engine_, client, engine_.registry.Resolve(words.view()), words.view(),
                         RequestOrigin::kClient};

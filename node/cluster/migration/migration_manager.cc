@@ -308,15 +308,24 @@ void MigrationManager::Tick() {
   for (const auto& [plan, move] : exports_) move->Tick();
   ResumeWriters();
   for (const auto& [plan, move] : imports_) move->Tick();
-  const int64_t now_ms = parts_.engine.now_ms;
-  parts_.engine.parking.GiveUp(
-      [&](const ParkingLot::Place& place) {
-        return place.reason == ParkReason::kFence && now_ms - place.since_ms >= kFencePatienceMs;
-      },
-      [this](Client& client) { parts_.dispatcher.RefuseParked(client, errors::kTryAgain); });
+  EndLongWaits();
   handover_.Tick();
   UpdateHistory();
   if (active()) Schedule();
+}
+
+void MigrationManager::EndLongWaits() {
+  ParkingLot& parking = parts_.engine.parking;
+  const auto overdue = [now_ms = parts_.engine.now_ms](const ParkingLot::Place& place) {
+    return place.reason == ParkReason::kFence && now_ms - place.since_ms >= kFencePatienceMs;
+  };
+  // Clients of the single port do not know TRYAGAIN. Their requests run again, so that they reach
+  // the relay and its time limit if this node has lost its lease meanwhile.
+  parking.Release(
+      [&](const ParkingLot::Place& place) { return overdue(place) && place.client->single_port; });
+  parking.GiveUp(overdue, [this](Client& client) {
+    parts_.dispatcher.RefuseParked(client, errors::kTryAgain);
+  });
 }
 
 void MigrationManager::Schedule() {

@@ -133,6 +133,8 @@ class MigrationManager : private JournalSink, private PictureFollower, private M
 
   void RunSlice();
   void ResumeWriters();
+  // Of the requests that have waited for a fence for kFencePatienceMs.
+  void EndLongWaits();
   void UpdateHistory();
 
   Parts parts_;
