@@ -92,7 +92,8 @@ class CompactDataTest(E2eTest):
                 client.pipeline([record, ("DEL", "passing")])
             limit_memory(node, "allkeys-lru", ROOM_BYTES)
             for _ in range(6000):
-                client.pipeline([("DEL", "passing"), record])
+                # A slow pipeline yields, and the cron would free the names between the two.
+                client.pipeline([("MULTI",), ("DEL", "passing"), record, ("EXEC",)])
         self.assertGreater(shared_bytes(node), ROOM_BYTES)
         self.assertEqual(node.info("stats")["evicted_keys"], "0")
 
