@@ -115,6 +115,17 @@ TEST_F(ClusterForming, AWaitThatIsTooLongEndsWithWhatIsInItsWay) {
   EXPECT_NE(Finish(*client, "").find("is sealed into log"), std::string::npos);
 }
 
+TEST_F(ClusterForming, ALongerNodeTimeoutLengthensTheWait) {
+  constexpr int64_t kTimeoutMillis = 3 * cluster_commands::kFormingMillis;
+  ASSERT_TRUE(world.node(1).settings().Set({"cluster-node-timeout", StrCat(kTimeoutMillis)}).ok());
+  Seal();
+  std::unique_ptr<MoveClient> client = world.node(1).Connect();
+  EXPECT_EQ(client->Run("CLUSTER DELSLOTS 5"), "");
+  const auto answered = [&] { return !client->waits(); };
+  EXPECT_FALSE(world.RunUntil(answered, absl::Milliseconds(kTimeoutMillis - 1000)));
+  EXPECT_TRUE(world.RunUntil(answered, absl::Seconds(2)));
+}
+
 TEST_F(ClusterForming, WhatIsWrongIsRefusedAtOnce) {
   EXPECT_EQ(Run(2, "CLUSTER ADDSLOTS 5"), "-ERR Slot 5 is already busy\r\n");
   EXPECT_EQ(Run(2, StrCat("CLUSTER REPLICATE ", IdOf(2))), "-ERR Can't replicate myself\r\n");

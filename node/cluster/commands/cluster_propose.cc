@@ -16,8 +16,14 @@ struct Pending {
   Engine& engine;
   Attempt attempt;
   ControlLink::Done reply;
-  int64_t until_ms = 0;
+  int64_t since_ms = 0;
 };
+
+bool IsOverdue(const Pending& pending) {
+  const Engine& engine = pending.engine;
+  return engine.now_ms - pending.since_ms >=
+         std::max<int64_t>(kFormingMillis, engine.config.cluster_node_timeout);
+}
 
 void TryAgain(const std::shared_ptr<Pending>& pending, bool again);
 
@@ -29,14 +35,14 @@ void Try(const std::shared_ptr<Pending>& pending, const Proposing& proposing) {
     // Unavailable: also what was proposed to a log that has become part of another one.
     const bool worth_it = absl::IsAborted(status) || absl::IsUnavailable(status) ||
                           (absl::IsFailedPrecondition(status) && moved);
-    if (!worth_it || pending->engine.now_ms >= pending->until_ms) return pending->reply(status);
+    if (!worth_it || IsOverdue(*pending)) return pending->reply(status);
     pending->state.Later([pending] { TryAgain(pending, /*again=*/true); });
   });
 }
 
 void TryAgain(const std::shared_ptr<Pending>& pending, bool again) {
   const absl::StatusOr<Proposing> proposing = pending->attempt(again);
-  if (absl::IsAborted(proposing.status()) && pending->engine.now_ms < pending->until_ms) {
+  if (absl::IsAborted(proposing.status()) && !IsOverdue(*pending)) {
     return pending->state.Later([pending, again] { TryAgain(pending, again); });
   }
   if (!proposing.ok() || *proposing == nullptr) return pending->reply(proposing.status());
@@ -89,9 +95,8 @@ void ProposeOnceFormed(CommandContext& ctx, ClusterState& state, Attempt attempt
   }
   if (first.ok() && *first == nullptr) return ctx.reply().Ok();
   if (RefusedWhereItCannotWait(ctx)) return;
-  auto pending = std::make_shared<Pending>(Pending{state, ctx.engine(), std::move(attempt),
-                                                   ReplyWhenDecided(ctx),
-                                                   ctx.engine().now_ms + kFormingMillis});
+  auto pending = std::make_shared<Pending>(
+      Pending{state, ctx.engine(), std::move(attempt), ReplyWhenDecided(ctx), ctx.engine().now_ms});
   if (first.ok()) return Try(pending, *first);
   state.Later([pending] { TryAgain(pending, /*again=*/false); });
 }

@@ -24,7 +24,8 @@ inline constexpr int64_t kMajorityWaitMillis = 5'000;
 ControlLink::Done ReplyWhenDecided(CommandContext& ctx);
 // The ledger decides later; where a command cannot wait for its reply it cannot be given.
 bool RefusedWhereItCannotWait(CommandContext& ctx);
-// How long a change waits for a cluster that is being formed, or is joining another one.
+// How long a change waits for a cluster that is being formed, or is joining another one, unless the
+// node timeout is longer: the ledger repeats a lost request only after a part of that timeout.
 inline constexpr int64_t kFormingMillis = 10'000;
 // Hands a change to the ledger; null: there is nothing to change.
 using Proposing = std::function<void(ControlLink::Done)>;
@@ -34,7 +35,7 @@ Proposing ProposingOf(ClusterState& state, ledger::Change change);
 // have come to pass all the same.
 using Attempt = std::function<absl::StatusOr<Proposing>(bool again)>;
 // Proposes it; while the cluster is still forming, or its map changes under the proposal, looks
-// anew, for at most kFormingMillis.
+// anew, for at most kFormingMillis or the node timeout.
 void ProposeOnceFormed(CommandContext& ctx, ClusterState& state, Attempt attempt);
 // A slot changes hands by one way at a time.
 absl::Status CheckFenced(const ClusterState& state, const slots::SlotSet& slots);

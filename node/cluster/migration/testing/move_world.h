@@ -92,6 +92,7 @@ class MoveNode {
   ~MoveNode();
 
   Engine& engine() { return engine_.engine(); }
+  ConfigStore& settings() { return engine_.settings(); }
   Dispatcher& dispatcher() { return engine_.dispatcher(); }
   Keyspace& keyspace() { return engine().keyspace; }
   const slots::NodeId& id() const { return link_.self(); }
