@@ -355,7 +355,10 @@ void Connection::Housekeep(int64_t reply_idle_ms) {
   const bool listens = client_.subscriptions != nullptr || client_.monitor || client_.is_replica ||
                        client_.tunnel != nullptr;
   const bool has_request = client_.waits() || queued() || deferred();
-  if (timeout_ms > 0 && idle_ms > timeout_ms && !has_request && !listens) {
+  // After a long wait, the reply first has to reach the socket, which then restarts the idle time.
+  const bool has_new_reply = RunEndsLater() || write_pending_ || writer_.holds_replies() ||
+                             writer_.state() == Writing::kSending;
+  if (timeout_ms > 0 && idle_ms > timeout_ms && !has_request && !has_new_reply && !listens) {
     ++engine.stats.timed_out_clients;
     return CloseNow();
   }

@@ -63,6 +63,50 @@ TEST_F(ConnectionTest, AWriteThatArrivesDuringATurnSharesItsSync) {
   EXPECT_EQ(late->Receive(), "+OK\r\n");
 }
 
+class IdleTimeoutTest : public LocalServerTest {
+ protected:
+  IdleTimeoutTest() { EXPECT_TRUE(engine_.settings().Set({"timeout", "1"}).ok()); }
+
+  void PassMillis(int64_t millis) {
+    engine_.AdvanceMillis(millis);
+    server_.Housekeep();
+    Loop();
+  }
+  uint64_t TimedOut() { return engine_.engine().stats.timed_out_clients; }
+};
+
+TEST_F(IdleTimeoutTest, ItStartsAgainWithTheReplyAfterAWait) {
+  const auto user = Connect();
+  EXPECT_EQ(Ask(*user, "CLIENT PAUSE 3000 WRITE\r\nSET k v\r\n"), "+OK\r\n");
+  PassMillis(3001);
+  EXPECT_EQ(user->Receive(), "+OK\r\n");
+  PassMillis(900);
+  EXPECT_EQ(user->Receive(), "");
+  PassMillis(200);
+  EXPECT_EQ(user->Receive(), "closed");
+}
+
+TEST_F(IdleTimeoutTest, ItSparesAClientWhoseWaitHasJustEnded) {
+  const auto user = Connect();
+  EXPECT_EQ(Ask(*user, "BLPOP jobs 3\r\n"), "");
+  PassMillis(3001);
+  EXPECT_EQ(user->Receive(), "*-1\r\n");
+}
+
+TEST_F(IdleTimeoutTest, ItClosesASlowReaderOnlyOnceThatStopsReading) {
+  const auto user = Connect();
+  Ask(*user, "SETRANGE k 20000000 x\r\nGET k\r\n");
+  for (int round = 0; round < 3; ++round) {
+    PassMillis(600);
+    ASSERT_EQ(TimedOut(), 0U);
+    while (!user->Receive().empty()) {
+    }
+    Loop();
+  }
+  PassMillis(1100);
+  EXPECT_EQ(TimedOut(), 1U);
+}
+
 TEST_F(ConnectionTest, AnIdleConnectionTakesLittleMemory) {
   constexpr uint64_t kPeers = 300;
   constexpr uint64_t kBytesEach = 2300;

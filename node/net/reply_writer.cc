@@ -116,6 +116,8 @@ void ReplyWriter::OnSent(const event::Sent& sent) {
   ++stats.writes;
   if (link_.threaded()) ++stats.threaded_writes;
   client_.output_bytes += sent.bytes;
+  // A client that takes replies is not idle. A replica must be heard, or `repl-timeout` ends it.
+  if (sent.bytes > 0 && client_.feed == nullptr) client_.last_interaction_ms = engine_.now_ms;
   engine_.access.accounts().RecordOutput(client_, sent.bytes);
   (client_.is_replica ? stats.replica_output_bytes : stats.net_output_bytes) += sent.bytes;
 }

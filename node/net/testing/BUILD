@@ -6,6 +6,7 @@ cc_folder(
     testonly = True,
     optimise = COLD,
     deps = [
+        "//node/commands/lists",
         "//node/commands/strings",
         "//node/commands/testing",
         "//node/net",

@@ -16,6 +16,7 @@
 #include <string_view>
 
 #include "boost/asio/io_context.hpp"
+#include "node/commands/lists/lists.h"
 #include "node/commands/strings/strings.h"
 #include "node/commands/testing/server_family.h"
 #include "node/commands/testing/test_engine.h"
@@ -70,6 +71,7 @@ class LocalServerTest : public testing::Test {
     options.config = StrCat("port 0\nunixsocket ", Path(), "\n");
     options.families = SessionFamilies();
     options.families.push_back({.rows = StringCommands()});
+    options.families.push_back({.rows = ListCommands()});
     return options;
   }
   void Loop() {
