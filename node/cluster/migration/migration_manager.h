@@ -133,7 +133,7 @@ class MigrationManager : private JournalSink, private PictureFollower, private M
 
   void RunSlice();
   void ResumeWriters();
-  // Of the requests that have waited for a fence for kFencePatienceMs.
+  // Refuses or repeats each request that has waited at a fence for kFencePatienceMs.
   void EndLongWaits();
   void UpdateHistory();
 
