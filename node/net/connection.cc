@@ -356,8 +356,10 @@ void Connection::Housekeep(int64_t reply_idle_ms) {
                        client_.tunnel != nullptr;
   const bool has_request = client_.waits() || queued() || deferred();
   // After a long wait, the reply first has to reach the socket, which then restarts the idle time.
-  const bool has_new_reply = RunEndsLater() || write_pending_ || writer_.holds_replies() ||
-                             writer_.state() == Writing::kSending;
+  // If the socket is full, only the client keeps the reply from leaving.
+  const bool has_new_reply = writer_.state() != Writing::kSocketFull &&
+                             (RunEndsLater() || write_pending_ || writer_.holds_replies() ||
+                              writer_.state() == Writing::kSending);
   if (timeout_ms > 0 && idle_ms > timeout_ms && !has_request && !has_new_reply && !listens) {
     ++engine.stats.timed_out_clients;
     return CloseNow();

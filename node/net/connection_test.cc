@@ -107,6 +107,28 @@ TEST_F(IdleTimeoutTest, ItClosesASlowReaderOnlyOnceThatStopsReading) {
   EXPECT_EQ(TimedOut(), 1U);
 }
 
+// A primary whose replicas never confirm a write.
+class UnconfirmedRole : public StandaloneRole {
+ public:
+  UnconfirmedRole() : StandaloneRole(/*in_cluster=*/true) {}
+  bool HoldsReply(uint64_t /*offset*/) override { return true; }
+  bool IsSafe(uint64_t /*offset*/) override { return false; }
+};
+
+TEST_F(IdleTimeoutTest, AHeldReplySparesOnlyAClientThatReads) {
+  static UnconfirmedRole role;  // It must outlive the fixture's server.
+  const auto reading = Connect();
+  const auto stuck = Connect();
+  Ask(*stuck, "SETRANGE k 20000000 x\r\nGET k\r\n");
+  engine_.engine().role = &role;
+  ASSERT_TRUE(engine_.settings().Set({"write-safety", "synced"}).ok());
+  stuck->Send("GET a\r\n");
+  EXPECT_EQ(Ask(*reading, "GET a\r\n"), "");
+  PassMillis(1100);
+  EXPECT_EQ(TimedOut(), 1U);
+  EXPECT_EQ(reading->Receive(), "");
+}
+
 TEST_F(ConnectionTest, AnIdleConnectionTakesLittleMemory) {
   constexpr uint64_t kPeers = 300;
   constexpr uint64_t kBytesEach = 2300;
