@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "node/net/testing/local_server.h"
@@ -116,17 +117,18 @@ class UnconfirmedRole : public StandaloneRole {
 };
 
 TEST_F(IdleTimeoutTest, AHeldReplySparesOnlyAClientThatReads) {
-  static UnconfirmedRole role;  // It must outlive the fixture's server.
   const auto reading = Connect();
   const auto stuck = Connect();
   Ask(*stuck, "SETRANGE k 20000000 x\r\nGET k\r\n");
-  engine_.engine().role = &role;
   ASSERT_TRUE(engine_.settings().Set({"write-safety", "synced"}).ok());
+  UnconfirmedRole role;
+  ShardRole* const usual_role = std::exchange(engine_.engine().role, &role);
   stuck->Send("GET a\r\n");
   EXPECT_EQ(Ask(*reading, "GET a\r\n"), "");
   PassMillis(1100);
   EXPECT_EQ(TimedOut(), 1U);
   EXPECT_EQ(reading->Receive(), "");
+  engine_.engine().role = usual_role;
 }
 
 TEST_F(ConnectionTest, AnIdleConnectionTakesLittleMemory) {
