@@ -92,6 +92,11 @@ class CopiesTest(E2eTest):
         self.assert_unchanged("the AOF", expected)
         self.assertEqual(self.primary.info("stats")["sync_full"], "1")
 
+    def rewrite_aof(self):
+        """Without it, each round would replay all earlier ones."""
+        self.primary.call("BGREWRITEAOF")
+        self.primary.await_idle()
+
 
 class RandomRollbackTest(CopiesTest):
     def test_each_write_command_is_undone_or_refused(self):
@@ -121,8 +126,7 @@ class RandomRollbackTest(CopiesTest):
             self.client.pipeline([run_of(outcome, run) for run in runs[::3]
                                   for outcome in ("undo", "keep")])
             self.assert_copies_agree()
-            self.primary.call("BGREWRITEAOF")
-            self.primary.await_idle()
+            self.rewrite_aof()
             tried |= {write.row for write in batches[0]}
             count += len(runs)
         self.assertLessEqual(refused, REFUSED)
@@ -198,6 +202,7 @@ class LargeValuesTest(CopiesTest):
             self.client.pipeline([run_of(outcome, run) for run in runs[:40]
                                   for outcome in ("undo", "keep")])
             self.assert_copies_agree()
+            self.rewrite_aof()
 
     def test_parts_and_copies_of_one_key_are_undone_in_order(self):
         self.primary.call("CONFIG", "SET", "script-undo-max-bytes", "64mb")
