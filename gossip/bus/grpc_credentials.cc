@@ -104,9 +104,10 @@ std::shared_ptr<grpc::Channel> CreateChannel(const std::string& address,
                                              const CertificateTexts* texts,
                                              const grpc::ChannelArguments& arguments) {
   // gRPC locks mutexes between connect() and its test of errno. When threads first queue for a
-  // mutex, Abseil looks for the CPU's frequency in a file that most kernels lack, so the connection
-  // would fail with ENOENT.
+  // mutex, Abseil reads these two figures from /sys, where a missing file would fail the connection
+  // with ENOENT. Most kernels have no file for the frequency, and some containers have no /sys.
   absl::base_internal::NominalCPUFrequency();
+  absl::base_internal::NumCPUs();
   return grpc::CreateCustomChannel(address, MakeChannelCredentials(texts), arguments);
 }
 
