@@ -59,6 +59,7 @@ void Database::DetachTable(int slot) {
 
 void Database::Flush() {
   if (shared_.touch_listener != nullptr) shared_.touch_listener->OnFlush(index_);
+  if (never_used()) return;  // A node may have thousands of these, each with 16,384 slots.
   for (int slot = first_slot(); slot < end_slot(); ++slot) DetachTable(slot);
 }
 
