@@ -77,6 +77,15 @@ class LargeListTest(E2eTest):
             reader.call("PING")
             wait_until(lambda count=count: has_received(count), SETTLE_SECONDS, "the list arrives")
 
+    def test_info_exempts_no_buffers_that_have_just_been_freed(self):
+        receiver, sender, _ = self.form(tls=False)
+        self.connect(sender).call("CLIENT", "SETNAME", b"n" * 4 * MEGABYTE)
+        for _ in range(30):
+            with Connection(receiver.options["single-port"], receiver.host, 60) as reader:
+                reader.call("CLIENT", "LIST")
+            memory = receiver.info("memory")
+            self.assertLess(int(memory["mem_not_counted_for_evict"]), int(memory["used_memory"]))
+
 
 class ReadMemoryTest(SinglePortTest):
     options = {"cluster-node-timeout": node_timeout(15_000), "repl-diskless-sync-delay": 0}

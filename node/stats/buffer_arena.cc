@@ -35,12 +35,13 @@ void BufferArena::PrepareHandover(std::string& bytes) {
   if (RoundToSizeClass(bytes.capacity() + 1) == kSliceBytes) bytes.reserve(kSliceBytes);
 }
 
-void BufferArena::Refresh() {
-  bytes_ = 0;
+uint64_t BufferArena::Measure() const {
+  uint64_t total = 0;
   for (const auto& [block_bytes, counter] : measured_) {
     const uint64_t bytes = block_bytes * AllocatorNumber(counter).value_or(0);
-    bytes_ += block_bytes == kSliceBytes ? std::min(bytes, kSlicesBytesMax) : bytes;
+    total += block_bytes == kSliceBytes ? std::min(bytes, kSlicesBytesMax) : bytes;
   }
+  return total;
 }
 
 }  // namespace slotmesh::node

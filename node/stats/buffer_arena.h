@@ -34,8 +34,9 @@ class BufferArena {
   // string to the engine.
   static void PrepareHandover(std::string& bytes);
 
-  // Updates bytes() from the statistics that the last ReadMemoryUse() has collected.
-  void Refresh();
+  // The buffers' bytes in the statistics that the last ReadMemoryUse() has collected.
+  uint64_t Measure() const;
+  void Refresh() { bytes_ = Measure(); }
   uint64_t bytes() const { return bytes_; }
 
  private:

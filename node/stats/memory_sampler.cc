@@ -26,6 +26,7 @@ MemoryUse MemorySampler::Read(int64_t now_ms) {
       std::abs(now_ms - sample_->taken_ms) >= kSampleMillis ||
       std::abs(thread_bytes - sample_->thread_bytes) > kDriftBytesMax) {
     sample_ = Sample{ReadMemoryUse(), resident_set_.Bytes(), now_ms, thread_bytes};
+    if (bus_buffers_ != nullptr) sample_->bus_buffer_bytes = bus_buffers_->Measure();
   }
   MemoryUse use = sample_->use;
   use.allocated_bytes += thread_bytes - sample_->thread_bytes;

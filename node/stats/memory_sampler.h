@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "node/stats/buffer_arena.h"
 #include "node/stats/memory.h"
 
 namespace slotmesh::node {
@@ -17,9 +18,12 @@ class MemorySampler {
   // The allocations of other threads show after at most this time.
   static constexpr int64_t kSampleMillis = 10;
 
+  explicit MemorySampler(const BufferArena* bus_buffers = nullptr) : bus_buffers_(bus_buffers) {}
+
   MemoryUse Read(int64_t now_ms);
-  // The process's resident set at the sample of the last Read(). REQUIRES: there was a Read().
+  // Further figures of the sample of the last Read(). REQUIRES: there was a Read().
   uint64_t process_resident_bytes() const { return sample_->process_resident_bytes; }
+  uint64_t bus_buffer_bytes() const { return sample_->bus_buffer_bytes; }
 
  private:
   struct Sample {
@@ -27,8 +31,10 @@ class MemorySampler {
     uint64_t process_resident_bytes = 0;
     int64_t taken_ms = 0;
     int64_t thread_bytes = 0;  // What this thread had allocated and not freed.
+    uint64_t bus_buffer_bytes = 0;
   };
 
+  const BufferArena* bus_buffers_;
   ResidentSetReader resident_set_;
   std::optional<Sample> sample_;
 };

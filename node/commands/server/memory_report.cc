@@ -40,7 +40,12 @@ MemoryReport MeasureMemory(Engine& engine, const ServerFamily& family, uint64_t 
   }
   report.shared_names = engine.shared_names.MemoryUsage();
   report.uncounted = family.memory_limit.uncounted_bytes();
-  if (family.bus_buffers != nullptr) report.bus_buffers = family.bus_buffers->bytes();
+  if (family.bus_buffers != nullptr) {
+    // Tools subtract the uncounted memory from the used one, so both must be of the same moment.
+    // The limit's own figure of these buffers may be a second old, and megabytes off.
+    report.bus_buffers = family.allocator.bus_buffer_bytes();
+    report.uncounted = report.uncounted - family.bus_buffers->bytes() + report.bus_buffers;
+  }
   report.keys = engine.keyspace.size();
   return report;
 }

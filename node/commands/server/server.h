@@ -135,7 +135,7 @@ struct ServerFamily {
   const BufferArena* bus_buffers = nullptr;  // Null in tests.
   std::unique_ptr<HotKeys> hot_keys = {};    // What HOTKEYS has found; null: it was not asked.
   EventClasses event_classes = {};
-  mutable MemorySampler allocator = {};
+  mutable MemorySampler allocator = MemorySampler(bus_buffers);
 };
 
 // Handlers expect a ServerFamily as their family's state. Two tables: commands with subcommands
