@@ -56,7 +56,7 @@ absl::Status JoinNode(ClusterControl& control, const OperationEnvironment& envir
     // An election, or a node that is just starting.
     const bool passes = absl::IsUnavailable(status) || absl::IsDeadlineExceeded(status);
     if (!passes || environment.rehearses) break;
-    if (environment.cancelled()) return absl::CancelledError("the caller has gone");
+    if (environment.cancelled()) return absl::CancelledError(kCancelledCause);
   }
   return status.ok() ? status : Prefixed(status, StrCat(ToText(node), ": "));
 }

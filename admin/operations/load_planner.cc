@@ -54,7 +54,7 @@ absl::StatusOr<std::vector<SlotLoads>> LoadPlanner::Measure(
   absl::Time all_answered = environment_.now();
   for (;; environment_.sleep(4 * kPollEvery)) {
     ASSIGN_OR_RETURN(const MemberAnswers answers, control_.AskAboutLoad(question));
-    if (environment_.cancelled()) return absl::CancelledError("the caller has gone");
+    if (environment_.cancelled()) return absl::CancelledError(kCancelledCause);
     std::map<std::string, SlotLoads> by_node;
     for (auto& answer : DecodeAnswers<SlotLoads>(answers)) by_node.insert(std::move(answer));
     std::vector<SlotLoads> reports;

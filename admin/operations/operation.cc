@@ -40,7 +40,7 @@ absl::Status AwaitView(ClusterControl& control, const OperationEnvironment& envi
   for (Poll poll(environment, timeout, kPollEvery); poll.Next();) {
     const absl::StatusOr<ClusterView> view = control.View();
     if (view.ok() && holds(*view)) return absl::OkStatus();
-    if (environment.cancelled()) return absl::CancelledError("the caller has gone");
+    if (environment.cancelled()) return absl::CancelledError(kCancelledCause);
   }
   return absl::DeadlineExceededError(StrCat(what, " took longer than ",
                                             absl::FormatDuration(timeout),

@@ -53,10 +53,13 @@ struct ProgressReport {
   std::vector<std::string> obstacles;
 };
 
+// The error of an operation whose environment has cancelled it.
+inline constexpr char kCancelledCause[] = "the node is stopping, or the caller has gone";
+
 struct OperationEnvironment {
   std::function<absl::Time()> now;
   std::function<void(absl::Duration)> sleep;
-  std::function<bool()> cancelled;  // The caller has gone.
+  std::function<bool()> cancelled;
   std::function<void(const ProgressReport&)> report;
   Losses accepted = {};  // By the operator. A change that needs another one is refused.
   bool forecasts_evictions =

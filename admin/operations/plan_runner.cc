@@ -183,7 +183,7 @@ absl::Status PlanRunner::RunDatabaseMove(const Move& move, ProgressReport* progr
 absl::Status PlanRunner::RunMove(const Move& move, ProgressReport* progress) {
   absl::StatusOr<std::string> id;
   for (Poll poll(environment_, kSettleTimeout, kRetryEvery); poll.Next();) {
-    if (environment_.cancelled()) return absl::CancelledError("the caller has gone");
+    if (environment_.cancelled()) return absl::CancelledError(kCancelledCause);
     id = control_.StartMove(move.from, move.to, move.slots, kStepTimeout);
     // An election, or the restart of a primary.
     const bool passes = absl::IsUnavailable(id.status()) || absl::IsAborted(id.status());
@@ -209,7 +209,7 @@ absl::Status PlanRunner::WaitForMove(const std::string& id, const Move& move,
   for (;;) {
     if (environment_.cancelled()) {
       (void)control_.CancelMove(id, kStepTimeout);
-      return absl::CancelledError("the caller has gone; the running move was cancelled");
+      return absl::CancelledError(StrCat(kCancelledCause, "; the running move was cancelled"));
     }
     const absl::StatusOr<MoveState> state = control_.FindMove(id);
     if (state.ok() && state->stage == MoveStage::kCommitted) return absl::OkStatus();
