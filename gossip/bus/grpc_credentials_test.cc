@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
+#include <barrier>
 #include <cerrno>
-#include <chrono>
 #include <cstdlib>
 #include <thread>
 
@@ -20,18 +20,20 @@ namespace {
   if (setrlimit(RLIMIT_NOFILE, &no_descriptors) != 0) std::_Exit(2);
 
   absl::Mutex mutex;
-  mutex.Lock();
-  int error = 0;
-  std::thread waiter([&] {
-    errno = 0;
-    const absl::MutexLock lock(&mutex);
-    error = errno;
-  });
-  // Nothing tells when the thread has begun to wait. A late one cannot fail the test.
-  std::this_thread::sleep_for(std::chrono::milliseconds(200));
-  mutex.Unlock();
-  waiter.join();
-  std::_Exit(error == EMFILE ? 1 : 0);
+  std::barrier round(2);
+  const auto contend = [&] {
+    for (int i = 0; i < 100; ++i) {
+      round.arrive_and_wait();
+      errno = 0;
+      const absl::MutexLock lock(&mutex);
+      if (errno == EMFILE) std::_Exit(1);
+      std::this_thread::yield();  // Lets the other thread find the mutex locked.
+    }
+  };
+  std::thread other(contend);
+  contend();
+  other.join();
+  std::_Exit(0);
 }
 
 // It needs a new process, because Abseil reads its files only once.
