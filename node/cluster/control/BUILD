@@ -62,6 +62,7 @@ cc_tests(
     optimise = COLD,
     shard_counts = {
         "control_sim_test": 4,
+        "fault_search_test": 4,
         "synced_sim_test": 4,
     },
     deps = [
