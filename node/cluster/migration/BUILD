@@ -52,6 +52,7 @@ cc_tests(
     srcs = SIMULATIONS,
     optimise = COLD,
     shard_counts = {
+        "crash_sim_test": 3,
         "move_sim_test": 2,
     },
     deps = [
