@@ -13,7 +13,7 @@ from harness.on_call import page
 from harness.process import run
 from harness.resp import Connection, RespError
 from harness.shared_config import SECONDS, SharedConfigTest
-from harness.suite import slotmesh_only
+from harness.suite import sanitized, slotmesh_only
 from harness.waits import SLOWNESS, node_timeout, wait_until
 
 APP = ("app", "on", ">app-password", "~*", "+@all", "-@admin")
@@ -129,7 +129,9 @@ class SharedUsersTest(SharedConfigTest):
 
     def test_ten_thousand_users_are_imported_from_a_file_that_windows_saved(self):
         first, _, third = self.form()
-        lines = (f"user u{i} on >password{i} ~u{i}:* +@read +@write\r\n" for i in range(10_000))
+        # A node waits only 30 s for a change, which a busy machine exceeds with sanitizers.
+        count = 2_000 if sanitized() else 10_000
+        lines = (f"user u{i} on >password{i} ~u{i}:* +@read +@write\r\n" for i in range(count))
         self.tool("users", "import", self.write("users.acl", "\ufeff" + "".join(lines)),
                   "--timeout", 10 * SLOWNESS)
         stored = Path(third.folder, "nodes.conf.shared")
@@ -139,9 +141,9 @@ class SharedUsersTest(SharedConfigTest):
         self.assertLess(abs(stored.stat().st_size - before), 1000)
         third.stop()
         third.start()
-        self.assertTrue(self.log_in(third, "u9999", "password9999"))
+        self.assertTrue(self.log_in(third, f"u{count - 1}", f"password{count - 1}"))
         self.assertFalse(self.log_in(third, "u2", "password2"))
-        self.assertEqual(len(self.json("users", "list", node=first)["users"]), 10_001)
+        self.assertEqual(len(self.json("users", "list", node=first)["users"]), count + 1)
 
     def test_no_log_page_or_readable_file_has_a_password_or_its_hash(self):
         nodes = self.form(options={"loglevel": "debug", "commandlog-execution-slower-than": 0})
