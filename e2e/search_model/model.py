@@ -14,14 +14,15 @@ from random import Random
 from typing import Any
 
 from harness.node import Node
-from harness.waits import wait_until
+from harness.waits import SLOWNESS, wait_until
 from search_model import documents
 from search_model.client import SECONDS, Client
 from search_model.documents import INDEXES, OPTIONAL_FIELDS
 from search_model.queries import Documents, draw_query
 
 SEED = os.environ.get("SLOTMESH_SEED", "1")
-LONG_TIMEOUT_MS = 50_000
+# Grows with the load, as the timeouts of connections do, up to the server's maximum.
+LONG_TIMEOUT_MS = min(int(50_000 * SLOWNESS), 600_000)
 SHORT_TIMEOUT_MS = 200
 # The errors of a query that cannot reach all slots, and of a cursor whose node has changed.
 UNAVAILABLE = re.compile(
