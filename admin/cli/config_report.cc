@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <tuple>
 
@@ -9,6 +10,7 @@
 #include "admin/cli/table.h"
 #include "admin/rpc/wire_enums.h"
 #include "admin/session/choose.h"
+#include "admin/setup/machine_files.h"
 #include "admin/view/json_output.h"
 #include "slots/base/plain_text.h"
 
@@ -28,6 +30,11 @@ std::string ShownOrigin(const ReportedSetting& setting) {
 }
 
 struct SettingHolders {
+  bool IsOnlyStaggered(const std::string& name) const {
+    return name == setup::kStaggeredSetting &&
+           std::ranges::all_of(values | std::views::keys, &setup::IsStaggeredValue);
+  }
+
   std::map<std::tuple<std::string, uint32_t, std::string>, std::vector<std::string>> by_variant;
   std::set<std::pair<std::string, uint32_t>> values;
   bool bypasses_cluster = false;  // A member does not use the value that the cluster has.
@@ -115,7 +122,8 @@ ConfigDiff CompareConfigs(const std::vector<MemberReply<wire::ConfigReply>>& mem
     }
   }
   for (auto& [name, holders] : settings) {
-    if (holders.values.size() < 2 && !holders.bypasses_cluster) continue;
+    const bool agree = holders.values.size() < 2 || holders.IsOnlyStaggered(name);
+    if (agree && !holders.bypasses_cluster) continue;
     for (auto& [variant, nodes] : holders.by_variant) {
       const auto& [value, digest, origin] = variant;
       const auto number =

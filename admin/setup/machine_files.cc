@@ -8,6 +8,7 @@
 #include "admin/setup/document.h"
 #include "admin/setup/installation.h"
 #include "admin/setup/ports.h"
+#include "node/resp/numbers.h"
 #include "node/resp/split_args.h"
 #include "slots/base/host_port.h"
 #include "slots/base/status_macros.h"
@@ -36,6 +37,9 @@ http-auth yes
 user default off
 )";
 
+constexpr int kStaggerMin = 100;
+constexpr int kStaggerSpan = 64;
+
 std::string Line(std::string_view directive, const std::string& value) {
   return StrCat(directive, " ", node::QuoteArg(value), "\n");
 }
@@ -47,9 +51,8 @@ std::string Line(std::string_view directive, int value) {
 std::string NodeSettings(const MachinePaths& paths, const Installation& installation,
                          uint16_t port) {
   std::string text = Line("include", paths.generated());
-  // Equal shards grow alike. Different thresholds keep them from rewriting their files together.
-  text += Line("auto-aof-rewrite-percentage",
-               100 + (port - static_cast<int>(installation.port())) * 13 % 64);
+  const int position = port - static_cast<int>(installation.port());
+  text += Line(kStaggeredSetting, kStaggerMin + position * 13 % kStaggerSpan);
   text += Line("include", paths.shared());
   if (installation.has_bundle()) {
     for (const char* const directive : {"bind", "cluster-bind", "http-bind"})
@@ -108,6 +111,11 @@ absl::Status CheckNoneAbandoned(const MachinePaths& paths, const Installation& c
 }
 
 }  // namespace
+
+bool IsStaggeredValue(std::string_view value) {
+  const uint64_t percent = node::ParseUint64(value).value_or(0);
+  return percent >= kStaggerMin && percent < kStaggerMin + kStaggerSpan;
+}
 
 absl::StatusOr<Installation> ReadInstallation(const MachinePaths& paths) {
   ASSIGN_OR_RETURN(const std::string text, ReadIfPresent(paths.record()));

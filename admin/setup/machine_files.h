@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -37,6 +38,12 @@ struct MachinePaths {
   std::string data = "/var/lib/slotmesh";
   std::string logs = "/var/log/slotmesh";
 };
+
+// Equal shards grow alike, so the nodes of a machine get different values of this setting. They
+// then do not rewrite their append-only files together.
+inline constexpr char kStaggeredSetting[] = "auto-aof-rewrite-percentage";
+// True if the tool gives some node this value of kStaggeredSetting.
+bool IsStaggeredValue(std::string_view value);
 
 struct FileText {
   std::string path;

@@ -54,6 +54,7 @@ class ProductionPageTest(E2eTest):
     def test_each_user_can_do_its_work_and_no_more(self):
         self.machines.await_findings()
         self.assertEqual(self.shell(CONNECT), CONNECT_OUTPUT)
+        self.assertIn("the same on all 6", self.shell("slotmesh --profile prod config diff"))
         self.assertIn("rediss://app@10.0.0.11:27000", self.printed)
         self.machines.endpoint(self.hosts[0], 27000).call("MSET", "a", 1, "b", 2)
         self.shell(f"slotmesh --profile prod failover {self.hosts[0]}:7000")

@@ -30,6 +30,8 @@ class SharedSettingsTest(SharedConfigTest):
         third.call("CONFIG", "SET", "timeout", 700)
         self.assertEqual(self.differences()["timeout", "700", "node"], [third.address])
         self.tool("config", "diff", code=1)
+        third.call("CONFIG", "SET", "auto-aof-rewrite-percentage", 0)
+        self.assertIn(("auto-aof-rewrite-percentage", "0", "node"), self.differences())
         third.stop()
         third.start()
         self.assertEqual(self.values("timeout"), 3 * ["600"])
