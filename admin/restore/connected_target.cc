@@ -37,7 +37,20 @@ absl::StatusOr<RestoreTarget::Description> ConnectedTarget::Describe() {
   // A user without the right to SERVERBACKUP can still restore keys, so only an outage is an error.
   absl::StatusOr<Layout> layout = finder_.Ask();
   if (absl::IsUnavailable(layout.status())) return layout.status();
-  return Description{env_.cluster.name, env_.cluster.member, clustered, std::move(layout)};
+  Description description{env_.cluster.name, env_.cluster.member, clustered, std::move(layout)};
+  if (!clustered && !description.layout.ok()) {
+    ASSIGN_OR_RETURN(description.login, AskSinglePortLogin());
+  }
+  return description;
+}
+
+absl::StatusOr<std::optional<std::string>> ConnectedTarget::AskSinglePortLogin() const {
+  ASSIGN_OR_RETURN(RespClient client, env_.cluster.open(env_.cluster.member));
+  if (!IsSinglePort(client)) return std::nullopt;
+  // A certificate can log in a user that the options do not name. Not every user may ask.
+  ASSIGN_OR_RETURN(const node::ReplyValue user, client.Ask({"ACL", "WHOAMI"}));
+  if (!user.is_error()) return user.text;
+  return env_.user.empty() ? "default" : env_.user;
 }
 
 // Each connection asks for the layout again, so a writer follows the database to a new owner.

@@ -25,6 +25,7 @@ class ConnectedTarget final : public RestoreTarget {
   struct Environment {
     ClusterWriter::Environment cluster;
     std::function<absl::StatusOr<Session>()> connect;  // To the cluster's Admin service.
+    std::string user;  // As the options name it. Empty for the default user.
   };
 
   // Borrows `environment`.
@@ -58,6 +59,7 @@ class ConnectedTarget final : public RestoreTarget {
 
  private:
   absl::StatusOr<Description> Describe() override;
+  absl::StatusOr<std::optional<std::string>> AskSinglePortLogin() const;
   // Presents a whole database as the database 0 of a standalone server.
   ClusterWriter::Environment EnvironmentOf(const slots::DatabaseName& name);
   absl::StatusOr<RespClient> OpenDatabase(const slots::DatabaseName& name);

@@ -65,7 +65,13 @@ class Restorer {
   // Covers the target's own indexes and the restored ones. Asks once for each database.
   IndexedBytes MeasureInIndexes(const SavedKeys::Key& key);
 
+  // True if a single port shows the login other databases than the chosen ones.
+  bool ChangesOwner() const;
+  // True if a database that gets keys has some already. REQUIRES: the first pass has seen all keys.
+  bool IsInUse() const;
+
   absl::Status ChooseKindOfDatabase();
+  absl::Status CheckOwner();
   absl::Status CheckValue(const SavedKeys::Key& key, const Place& place);
   absl::Status CheckKeys(KeyBatches::OnProgress go_on);
   absl::Status CheckEvictions();
@@ -110,6 +116,18 @@ class Restorer {
 bool Restorer::IsOnPort(const slots::WholeDatabase* whole) const {
   if (!serves_one_user_) return whole == nullptr;
   return whole != nullptr && whole->name.user == options_.choice.user;
+}
+
+bool Restorer::ChangesOwner() const {
+  const std::optional<std::string>& login = target_.login();
+  if (!login.has_value()) return false;
+  if (!options_.choice.user.empty()) return options_.choice.user != *login;
+  return options_.choice.whole &&
+         std::ranges::contains(keys_.namespaces(), *login, &slots::UserNamespace::user);
+}
+
+bool Restorer::IsInUse() const {
+  return std::ranges::any_of(has_keys_, [](const auto& one) { return one.second; });
 }
 
 std::optional<Restorer::Place> Restorer::PlaceOf(const SavedKeys::Key& key) {
@@ -193,8 +211,7 @@ absl::Status Restorer::Check(KeyBatches::OnProgress go_on) {
   }
   RETURN_IF_ERROR(PlanUsersAndSettings());
   // The tool cannot ask whether a module has data of its own. It assumes so if there are keys.
-  const bool in_use = std::ranges::any_of(has_keys_, [](const auto& one) { return one.second; });
-  if (module_records_.empty() || options_.replace || !in_use) return absl::OkStatus();
+  if (module_records_.empty() || options_.replace || !IsInUse()) return absl::OkStatus();
   return RefuseRestore(
       target_.name() + " is in use, and a module's saved data would overwrite its own",
       "Add --replace or --without-module-data.");
@@ -219,6 +236,24 @@ absl::Status Restorer::ChooseKindOfDatabase() {
   return RefuseRestore(
       "the data has ordinary and whole databases, and a standalone node takes only one kind",
       "Add --only ordinary or --only whole.");
+}
+
+// Empty databases may take another user's keys, which is how one copies an application's data.
+absl::Status Restorer::CheckOwner() {
+  if (!ChangesOwner()) return absl::OkStatus();
+  const std::string& owner = options_.choice.user;
+  const std::string change = absl::StrCat(
+      "the single port puts ",
+      owner.empty() ? "the shared keys" : absl::StrCat("the keys of user '", owner, "'"),
+      " into the databases that user '", target_.login().value_or(""), "' sees");
+  const std::string advice =
+      owner.empty() ? "Select the user's own keys with --database-user."
+                    : "To restore that user's own databases, name an ordinary port, or log in as "
+                      "that user.";
+  if (IsInUse()) return RefuseRestore(change + ", and those are in use", advice);
+  report_.warnings.push_back(
+      absl::StrCat("Warning: ", change, ". Function libraries are left out. ", advice));
+  return absl::OkStatus();
 }
 
 absl::Status Restorer::CheckValue(const SavedKeys::Key& key, const Place& place) {
@@ -260,6 +295,7 @@ absl::Status Restorer::CheckKeys(KeyBatches::OnProgress go_on) {
     return report_.restored % KeyBatches::kKeysMax == 0 ? lookups.Flush() : absl::OkStatus();
   }));
   RETURN_IF_ERROR(lookups.Flush());
+  RETURN_IF_ERROR(CheckOwner());
   report_.expired = keys_.expired();
   report_.existing = lookups.existing();
   // A user who means one database must not be advised to overwrite both of that number.
@@ -288,8 +324,8 @@ absl::Status Restorer::CheckEvictions() {
 }
 
 void Restorer::PlanDatabasesAndLibraries() {
-  libraries_ = keys_.ChosenLibraries();
   if (target_.takes_whole_databases()) {
+    libraries_ = keys_.ChosenLibraries();
     databases_ = keys_.ChosenDatabases();
     for (const slots::WholeDatabase& database : databases_) {
       if (!target_.HasDatabase(database.name)) ++report_.new_databases;
@@ -303,10 +339,13 @@ void Restorer::PlanDatabasesAndLibraries() {
       if (!options_.choice.is_partial() || std::ranges::any_of(databases_, is_theirs))
         namespaces_.push_back(one);
     }
-  } else {
-    // Only a cluster's ordinary port takes the libraries of tenants.
-    std::erase_if(libraries_,
-                  [](const auto& one) { return !slots::LibraryPrefixOf(one.first).empty(); });
+  } else if (!ChangesOwner()) {
+    // This target has one set of libraries. It gets those that belong to its keys.
+    const std::string prefix = slots::LibraryPrefixFor(options_.choice.user);
+    for (const auto& [name, code] : keys_.ChosenLibraries()) {
+      if (slots::LibraryPrefixOf(name) == prefix)
+        libraries_.emplace(name.substr(prefix.size()), slots::SplitPrefix(code).text);
+    }
   }
   report_.libraries = libraries_.size();
 }
@@ -321,6 +360,12 @@ absl::Status Restorer::PlanUsersAndSettings() {
   }
   ASSIGN_OR_RETURN(config_, PlanConfig(record_, options_.replace, target_));
   report_.users = config_.changes.users.size();
+  // A user that returns without its databases must not see the shared ones instead.
+  for (const slots::UserNamespace& one : keys_.namespaces()) {
+    if (target_.takes_whole_databases() && config_.changes.users.contains(one.user) &&
+        !std::ranges::contains(namespaces_, one))
+      namespaces_.push_back(one);
+  }
   for (const auto& [name, value] : config_.changes.settings) report_.settings.push_back(name);
   report_.required_modules = PlanRequirements(record_.required_modules, target_, &report_.warnings);
   report_.kept = config_.kept;

@@ -53,8 +53,9 @@ struct RestoreReport {
 
 // A cluster's ordinary port gets all databases. Any other target gets either the ordinary ones, or
 // the whole ones of the chosen user or of none. If both have keys, a single port gets the whole
-// ones, and a standalone node refuses. A partial choice leaves out users, settings and modules'
-// records. Calls `go_on` as KeyBatches does; `keys` is 0 in the first pass.
+// ones, and a standalone node refuses. A single port refuses to mix the keys of two owners. A
+// partial choice leaves out users, settings and modules' records. Calls `go_on` as KeyBatches does;
+// `keys` is 0 in the first pass.
 absl::StatusOr<RestoreReport> Restore(const SavedData& data, const RestoreOptions& options,
                                       RestoreTarget& target, int64_t now_ms,
                                       KeyBatches::OnProgress go_on);

@@ -44,6 +44,8 @@ class RestoreTarget {
     // The reply to SERVERBACKUP LAYOUT. It is an error for a single port, an older release, another
     // server, and a user without that right.
     absl::StatusOr<Layout> layout = absl::UnknownError("");
+    // Only for a single port. This user's databases get the keys.
+    std::optional<std::string> login = {};
   };
 
   virtual ~RestoreTarget() = default;
@@ -59,6 +61,7 @@ class RestoreTarget {
   const HostPort& member() const { return description_.member; }
   bool clustered() const { return description_.clustered; }
   const absl::StatusOr<Layout>& layout() const { return description_.layout; }
+  const std::optional<std::string>& login() const { return description_.login; }
   bool takes_whole_databases() const { return layout().ok() && layout()->clustered; }
   bool HasDatabase(const slots::DatabaseName& database) const {
     return layout().ok() &&

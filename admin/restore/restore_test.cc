@@ -7,18 +7,15 @@
 #include <fstream>
 #include <functional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "admin/restore/testing/fake_target.h"
+#include "admin/restore/testing/rdb_text.h"
 #include "admin/session/advice.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "node/codec/rdb_writer.h"
-#include "node/codec/type_id.h"
-#include "node/persist/whole_databases.h"
 #include "slots/hash_slot.h"
 #include "slots/tenant_libraries.h"
 
@@ -35,90 +32,7 @@ using ::testing::StartsWith;
 using Kind = FakeTarget::Kind;
 using Part = node::ModuleValues::Part;
 
-constexpr int64_t kSavedMs = 1'800'000'000'000;
 constexpr int64_t kNowMs = kSavedMs + 60'000;
-constexpr slots::Slot kWholeSlot = slots::kSlotCount + 7;
-constexpr char kModuleType[] = "test-type";
-
-std::string LibraryText(const std::string& tenant, const std::string& body = "saved") {
-  return slots::JoinPrefix({slots::LibraryPrefixFor(tenant), "#!lua name=app\n--" + body});
-}
-
-// Builds an RDB file from its parts, in the order of the calls.
-class RdbText {
- public:
-  RdbText() { Aux("ctime", absl::StrCat(kSavedMs / 1000)); }
-
-  RdbText& WholeDatabase(const slots::DatabaseName& name, const slots::DatabaseLimit& limit = {}) {
-    return Aux(node::kDatabaseRecordNote, node::RecordText({kWholeSlot, name, limit}));
-  }
-  RdbText& Index(int database, const std::string& name) {
-    return Aux(node::kIndexNote, node::EncodeIndex({database, {{name, "SCHEMA", "a", "TEXT"}}}));
-  }
-  RdbText& Library(const std::string& tenant = "") {
-    Writer().Opcode(node::RdbOpcode::kFunction2);
-    Writer().String(LibraryText(tenant));
-    return *this;
-  }
-  RdbText& ModuleData(Part part, uint64_t number = 0) {
-    Writer().Opcode(node::RdbOpcode::kModuleAux);
-    // Each number follows the item type 2, and the item type 0 ends the record.
-    Numbers({node::TypeId::Of(kModuleType, 0), 2, static_cast<uint64_t>(part), 2, number, 0});
-    return *this;
-  }
-  RdbText& ModuleKey(const std::string& key) {
-    Writer().Type(node::RdbType::kModule2);
-    Writer().String(key);
-    Numbers({node::TypeId::Of(kModuleType, 0), 0});
-    return *this;
-  }
-  RdbText& Select(int database) {
-    Writer().Opcode(node::RdbOpcode::kSelectDb);
-    Writer().Length(database);
-    return *this;
-  }
-  RdbText& Key(const std::string& key, const std::string& value = "saved", int64_t deadline = 0) {
-    if (deadline != 0) {
-      Writer().Opcode(node::RdbOpcode::kExpireMillis);
-      Writer().Millis(deadline);
-    }
-    Writer().Type(node::RdbType::kString);
-    Writer().String(key);
-    Writer().String(value);
-    return *this;
-  }
-  RdbText& Hashes(size_t count, const std::string& field, const std::string& value) {
-    for (size_t i = 0; i < count; ++i) {
-      Writer().Type(node::RdbType::kHash);
-      Writer().String(absl::StrCat("key", i));
-      Writer().Length(1);
-      Writer().String(field);
-      Writer().String(value);
-    }
-    return *this;
-  }
-  RdbText& Keys(size_t count) {
-    for (size_t i = 0; i < count; ++i) Key(absl::StrCat("key", i));
-    return *this;
-  }
-
-  // A checksum of 0 is not checked.
-  std::string Finish() const { return bytes_ + '\xff' + std::string(sizeof(uint64_t), '\0'); }
-
- private:
-  node::RdbWriter Writer() { return node::RdbWriter(&bytes_, /*compress=*/false); }
-  RdbText& Aux(std::string_view name, const std::string& value) {
-    Writer().Opcode(node::RdbOpcode::kAux);
-    Writer().String(name);
-    Writer().String(value);
-    return *this;
-  }
-  void Numbers(const std::vector<uint64_t>& numbers) {
-    for (const uint64_t number : numbers) Writer().Length(number);
-  }
-
-  std::string bytes_ = "REDIS0010";
-};
 
 class RestoreTest : public ::testing::Test {
  protected:
@@ -477,6 +391,41 @@ TEST_F(RestoreTest, ASinglePortTakesTheWholeDatabasesAndNoUsers) {
   EXPECT_THAT(target_.changes, ElementsAre("keys 3"));
 }
 
+TEST_F(RestoreTest, ASinglePortGivesAUsersKeysToAnotherLoginOnlyInEmptyDatabases) {
+  AddFile(RdbText().WholeDatabase({"shop", 0}).Library("shop").Select(kWholeSlot).Key("private"));
+  target_.kind = Kind::kSinglePort;
+  target_.keys["0"]["shared"] = "own";
+  options_.choice.user = "shop";
+  for (const bool replace : {false, true}) {
+    options_.replace = replace;
+    EXPECT_THAT(Refusal(), HasSubstr("of user 'shop' into the databases that user 'default' sees"));
+  }
+  target_.keys.clear();
+  EXPECT_THAT(Succeed().warnings, ElementsAre(HasSubstr("log in as that user")));
+  EXPECT_THAT(target_.changes, ElementsAre("keys 0"));
+}
+
+TEST_F(RestoreTest, ASinglePortGivesAUserWithDatabasesItsOwnKeysAndNotTheSharedOnes) {
+  AddFile(RdbText().WholeDatabase({"", 0}).Library().Select(kWholeSlot).Key("shared"));
+  AddFile(RdbText().WholeDatabase({"shop", 0}).Library("shop"));
+  target_.kind = Kind::kSinglePort;
+  target_.single_port_login = "shop";
+  target_.keys["0"]["private"] = "own";
+  options_.replace = true;
+  EXPECT_THAT(Refusal(), AllOf(HasSubstr("the shared keys"), HasSubstr("--database-user")));
+  options_.choice.user = "shop";
+  EXPECT_THAT(Succeed().warnings, IsEmpty());
+  EXPECT_THAT(target_.changes, ElementsAre("library app"));
+}
+
+TEST_F(RestoreTest, AUserThatReturnsWithoutItsDatabasesGetsAnEmptyNamespace) {
+  AddFile(RdbText().WholeDatabase({"shop", 3}).WholeDatabase({"gone", 0}));
+  data_.record.users = {{"shop", "on"}};
+  options_.choice.whole = false;
+  Succeed();
+  EXPECT_THAT(target_.changes, ElementsAre("create shop/0", "delete shop/0", "config"));
+}
+
 TEST_F(RestoreTest, AnEmptyNamespaceIsCreatedWithoutDeletingAnExistingDatabase) {
   AddFile(RdbText());
   data_.record.namespaces = {{.user = "idle", .isolated = true}, {.user = "shop"}};
@@ -506,6 +455,22 @@ TEST_F(RestoreTest, ATenantsLibraryIsSkippedIfItIsThereOrTheTargetIsNoCluster) {
   target_.libraries = {{"shop/app", LibraryText("shop")}};
   EXPECT_EQ(Succeed().libraries, 2U);
   EXPECT_THAT(target_.changes, ElementsAre("library app", "library app"));
+}
+
+TEST_F(RestoreTest, AStandaloneNodeGetsTheLibrariesOfTheChosenUser) {
+  AddFile(RdbText().Library("shop").Library("blog"));
+  target_.kind = Kind::kStandalone;
+  options_.choice.user = "shop";
+  Succeed();
+  EXPECT_THAT(target_.libraries, ElementsAre(Pair("app", LibraryText(""))));
+}
+
+TEST_F(RestoreTest, OnlyOrdinaryLeavesTheLibrariesOfTenantsAlone) {
+  AddFile(RdbText().Library().Library("shop"));
+  options_.choice.whole = false;
+  options_.replace = true;
+  Succeed();
+  EXPECT_THAT(target_.changes, ElementsAre("announce", "library app"));
 }
 
 // --- Users and settings. ---

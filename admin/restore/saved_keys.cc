@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <set>
 #include <system_error>
 #include <utility>
@@ -112,7 +113,24 @@ absl::StatusOr<SavedKeys> SavedKeys::Open(const SavedData& data, const KeyChoice
       RETURN_IF_ERROR(keys.Add(file, data.record, now_ms));
     }
   }
+  keys.AddNamespaces(data.record);
   return keys;
+}
+
+// The record can lack a user that has a database and is not isolated.
+void SavedKeys::AddNamespaces(const backup::ClusterRecord& record) {
+  namespaces_ = record.namespaces;
+  std::map<std::pair<std::string, uint32_t>, slots::DatabaseLimit> limits;
+  for (const File& file : files_) {
+    for (const slots::WholeDatabase& one : file.notes.whole_databases)
+      limits.try_emplace({one.name.user, one.name.number}, one.limit);
+  }
+  // A user's new databases get the limit of its database with the lowest number.
+  for (const auto& [name, limit] : limits) {
+    const std::string& user = name.first;
+    const bool known = std::ranges::contains(namespaces_, user, &slots::UserNamespace::user);
+    if (!known && !user.empty()) namespaces_.push_back({.user = user, .limit = limit});
+  }
 }
 
 bool SavedKeys::Matches(std::string_view key) const {
@@ -234,7 +252,10 @@ LibraryTexts SavedKeys::ChosenLibraries() const {
   const std::string prefix = slots::LibraryPrefixFor(choice_.user);
   for (const File& file : files_) {
     for (const auto& [name, code] : file.notes.libraries) {
-      if (name.starts_with(prefix)) libraries.emplace(name, code);
+      // A tenant's libraries belong to its whole databases, unless the tenant itself is chosen.
+      const bool chosen =
+          choice_.whole ? name.starts_with(prefix) : slots::LibraryPrefixOf(name) == prefix;
+      if (chosen) libraries.emplace(name, code);
     }
   }
   return libraries;

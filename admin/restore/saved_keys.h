@@ -117,6 +117,8 @@ class SavedKeys {
   // has found a key.
   bool HasChosenDatabase() const;
   std::vector<SavedDatabase> ChosenDatabases() const;
+  // For each user with databases of its own, whether they are chosen or not.
+  const std::vector<slots::UserNamespace>& namespaces() const { return namespaces_; }
   LibraryTexts ChosenLibraries() const;
   // Those of the chosen databases, unless keys are chosen. The first file with a name counts.
   std::vector<Index> ChosenIndexes() const;
@@ -125,6 +127,7 @@ class SavedKeys {
   explicit SavedKeys(KeyChoice choice) : choice_(std::move(choice)) {}
 
   absl::Status Add(const SavedFile& file, const backup::ClusterRecord& record, int64_t now_ms);
+  void AddNamespaces(const backup::ClusterRecord& record);
   bool Matches(std::string_view key) const;
   // Absent if the key is not chosen.
   std::optional<Key> Choose(File& file, int database, const node::Entry& entry) const;
@@ -132,6 +135,7 @@ class SavedKeys {
 
   KeyChoice choice_;
   std::vector<File> files_;
+  std::vector<slots::UserNamespace> namespaces_;
   uint64_t expired_ = 0;
 };
 

@@ -100,6 +100,44 @@ class FullBackupTest(BackupTest):
         self.restore(alone, "--at", "", code=2)
         self.restore(alone, "--database-user", "shop")
         self.assertEqual(list(contents(alone)), [("db5", b"private")])
+        self.assertEqual(len(alone.call("FUNCTION", "LIST")), 1)
+
+    def test_a_restore_keeps_the_keys_of_users_apart(self):
+        node, _ = self.form(2, options=QUICK)
+        self.tool("users", "set", "shop", "on", ">shop", "~*", "+@all")
+        self.tool("users", "set", "blog", "on", ">blog", "~*", "+@all", "-acl")
+        self.tool("database", "create", 0, "--owner", "shop", "--isolated")
+        self.tool("database", "create", 0, "--owner", "blog")
+
+        def call(server, user, *words):
+            with server.connect_single() as connection:
+                connection.call("AUTH", user, user)
+                return connection.call(*words)
+
+        def restore_as(user, *words, code=0):
+            url = f"redis://{user}:{user}@{node.host}:{node.single_port}"
+            return self.restore(node, "--node", url, "--replace", *words, code=code)
+
+        node.call_single("SET", "key", "shared")
+        for user in ("shop", "blog"):
+            call(node, user, "SET", "key", user)
+        call(node, "shop", "FUNCTION", "LOAD", LIBRARY)
+        self.backup("now")
+        call(node, "shop", "FUNCTION", "FLUSH")
+        for user, other in (("shop", "blog"), ("blog", "shop")):
+            self.assertIn("the shared keys", restore_as(user, code=1)["error"])
+            refusal = restore_as(user, "--database-user", other, code=1)
+            self.assertIn(f"that user '{user}' sees", refusal["error"])
+            call(node, user, "SET", "key", "newer")
+            restore_as(user, "--database-user", user)
+            self.assertEqual(call(node, user, "GET", "key"), user.encode())
+        self.assertEqual(len(call(node, "shop", "FUNCTION", "LIST")), 1)
+        self.assertEqual(node.call("FUNCTION", "LIST"), [])
+
+        other = self.second_cluster(1).nodes[0]
+        self.restore(other, "--only", "ordinary")
+        other.call_single("SET", "key", "shared")
+        self.assertEqual([call(other, user, "GET", "key") for user in ("shop", "blog")], [None] * 2)
 
     def test_a_whole_database_returns_without_the_hash_slots_of_its_number(self):
         node, _ = self.form(2, options=QUICK)

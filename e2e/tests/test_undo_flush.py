@@ -10,6 +10,8 @@ from harness.settings import ROOT
 from harness.suite import FreshClusterTest, slotmesh_only
 from harness.waits import wait_until
 
+LIBRARY = "#!lua name=app\nredis.register_function('version', function() return '%s' end)"
+
 
 @slotmesh_only("its manual")
 class UndoFlushTest(FreshClusterTest):
@@ -31,7 +33,9 @@ class UndoFlushTest(FreshClusterTest):
         primaries = [self.cluster.node_of(port) for port in set(self.cluster.owners().values())]
         self.send("".join(f"SET old:{i} {i} EX 1000\n" for i in range(200)))
         self.cluster.reshard(primaries[0], primaries[1], 1000)
+        primaries[0].call("FUNCTION", "LOAD", LIBRARY % "old")
         self.cluster.slotmesh("call", "--primaries", "flushall")
+        primaries[0].call("FUNCTION", "LOAD", "REPLACE", LIBRARY % "new")
         self.send("SET later kept\n")
         self.follow_page(0, self.folder)
         for primary in primaries:
@@ -44,5 +48,6 @@ class UndoFlushTest(FreshClusterTest):
             self.follow_page(2, work, PORT=copy.port)
         self.assertEqual(sum(primary.call("DBSIZE") for primary in primaries), 201)
         self.assertRegex(self.send("GET old:7\nTTL old:7\n"), r"(?ms)^7$.*^\d{3,4}$")
+        self.assertEqual(primaries[0].call("FCALL", "version", 0), b"new")
         wait_until(lambda: sum(node.call("DBSIZE") for node in self.cluster.nodes) == 2 * 201, 20,
                    "the replicas have the keys")

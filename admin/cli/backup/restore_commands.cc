@@ -106,7 +106,8 @@ void DescribeRestore(const RestoreReport& report, const RestoreOptions& options,
           " cannot go to this destination. A cluster's ordinary port takes all databases from a "
           "user with +serverbackup, and --to-rdb writes them to files.");
   out->Count("libraries", report.libraries,
-             absl::StrCat("Function libraries: ", report.libraries, "."));
+             absl::StrCat("Function libraries: ", report.libraries, ".",
+                          options.replace ? " They replace those of the same names." : ""));
   out->Count("indexes", report.indexes, absl::StrCat("Search indexes: ", report.indexes, "."));
   out->Count("new_databases", report.new_databases,
              absl::StrCat("New whole databases: ", report.new_databases, "."));
@@ -174,7 +175,7 @@ class RestoreRun {
   absl::Status FindTarget() {
     if (!args_.to_rdb.empty()) return absl::OkStatus();
     ASSIGN_OR_RETURN(ClusterWriter::Environment cluster, ClusterToFill(cli_));
-    target_ = {cluster, [this] { return cli_.Connect(); }};
+    target_ = {cluster, [this] { return cli_.Connect(); }, cli_.connect.login.user};
     return ClusterWriter(cluster).IsClustered().status();
   }
 

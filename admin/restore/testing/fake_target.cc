@@ -37,8 +37,10 @@ absl::Status FakeTarget::Record(const std::string& change) {
 
 absl::StatusOr<RestoreTarget::Description> FakeTarget::Describe() {
   const HostPort first{"127.0.0.1", 7000};
-  if (kind == Kind::kSinglePort)
-    return Description{"the target", first, false, absl::UnimplementedError("It has no layout.")};
+  if (kind == Kind::kSinglePort) {
+    return Description{"the target", first, false, absl::UnimplementedError("It has no layout."),
+                       single_port_login};
+  }
   if (kind == Kind::kStandalone)
     return Description{"the target", first, false, LayoutOfOneServer(first)};
   Layout shards{{.clustered = true, .databases = databases}};

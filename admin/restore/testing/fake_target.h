@@ -25,6 +25,7 @@ class FakeTarget final : public RestoreTarget, private AdminClient {
   using Texts = std::map<std::string, std::string>;
 
   Kind kind = Kind::kCluster;
+  std::string single_port_login = "default";
   TestView cluster{/*replicas=*/true};
   std::vector<slots::WholeDatabase> databases;
   // The node of each created database. A node is named after its first database.
