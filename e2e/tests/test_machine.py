@@ -187,6 +187,20 @@ class InitTest(_Machines):
         self.issue(B)
         self.assert_refused(f"slotmesh init prod --add-host {B} --certificates own", f"IP:{B}")
 
+    def test_bundles_move_a_cluster_to_another_ca_in_three_steps(self):
+        self.shell(f"slotmesh init prod --host {A} --nodes 1; {UP} {BUNDLE}")
+        self.shell("slotmesh create --profile prod")
+        pids = self.machines.pids(A)
+        self.issue("operator")
+        self.issue(A)
+        self.shell("cp own/ca.crt new.crt; cat prod/ca.crt >>own/ca.crt")
+        for before, renew in (("true", ""), ("true", "--renew"), ("cp new.crt own/ca.crt", "")):
+            self.shell(f"{before}; slotmesh init prod --certificates own {renew}; {UP} {BUNDLE}")
+            wait_until(lambda: self.machines.attempt("slotmesh --profile prod status")[0] == 0, 30,
+                       "the tool and the node trust each other")
+        self.shell("cmp new.crt prod/ca.crt")
+        self.assertEqual(self.machines.pids(A), pids)
+
     def test_create_prints_the_ip_address_if_a_brought_certificate_lacks_the_name(self):
         self.issue("operator")
         self.issue("db1.test")
