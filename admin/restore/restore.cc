@@ -75,7 +75,8 @@ class Restorer {
   absl::Status CheckValue(const SavedKeys::Key& key, const Place& place);
   absl::Status CheckKeys(KeyBatches::OnProgress go_on);
   absl::Status CheckEvictions();
-  void PlanDatabasesAndLibraries();
+  void PlanDatabases();
+  absl::Status PlanLibraries();
   absl::Status PlanUsersAndSettings();
 
   void CreateIndexes();  // In a dry run, it only reports.
@@ -122,8 +123,7 @@ bool Restorer::ChangesOwner() const {
   const std::optional<std::string>& login = target_.login();
   if (!login.has_value()) return false;
   if (!options_.choice.user.empty()) return options_.choice.user != *login;
-  return options_.choice.whole &&
-         std::ranges::contains(keys_.namespaces(), *login, &slots::UserNamespace::user);
+  return std::ranges::contains(keys_.namespaces(), *login, &slots::UserNamespace::user);
 }
 
 bool Restorer::IsInUse() const {
@@ -202,8 +202,8 @@ absl::Status Restorer::Check(KeyBatches::OnProgress go_on) {
   for (const SavedKeys::File& file : keys_.files()) AddWarnings(file.notes.warnings);
   RETURN_IF_ERROR(CheckModuleTypes(module_types_, target_));
   RETURN_IF_ERROR(CheckEvictions());
-  PlanDatabasesAndLibraries();
-  if (!options_.replace) RETURN_IF_ERROR(CheckLibraries(libraries_, target_));
+  if (target_.takes_whole_databases()) PlanDatabases();
+  RETURN_IF_ERROR(PlanLibraries());
   // A user who asks for some keys does not expect a change of the whole cluster.
   if (options_.choice.is_partial()) return absl::OkStatus();
   if (!options_.without_module_data) {
@@ -247,12 +247,11 @@ absl::Status Restorer::CheckOwner() {
       owner.empty() ? "the shared keys" : absl::StrCat("the keys of user '", owner, "'"),
       " into the databases that user '", target_.login().value_or(""), "' sees");
   const std::string advice =
-      owner.empty() ? "Select the user's own keys with --database-user."
+      owner.empty() ? "Select that user's own keys with --database-user."
                     : "To restore that user's own databases, name an ordinary port, or log in as "
                       "that user.";
   if (IsInUse()) return RefuseRestore(change + ", and those are in use", advice);
-  report_.warnings.push_back(
-      absl::StrCat("Warning: ", change, ". Function libraries are left out. ", advice));
+  report_.warnings.push_back(absl::StrCat("Warning: ", change, ". ", advice));
   return absl::OkStatus();
 }
 
@@ -323,31 +322,50 @@ absl::Status Restorer::CheckEvictions() {
   return absl::OkStatus();
 }
 
-void Restorer::PlanDatabasesAndLibraries() {
-  if (target_.takes_whole_databases()) {
-    libraries_ = keys_.ChosenLibraries();
-    databases_ = keys_.ChosenDatabases();
-    for (const slots::WholeDatabase& database : databases_) {
-      if (!target_.HasDatabase(database.name)) ++report_.new_databases;
-    }
-    // Even a partial restore needs the namespace of a database's user, which says if it is
-    // isolated.
-    for (const slots::UserNamespace& one : record_.namespaces) {
-      const auto is_theirs = [&](const slots::WholeDatabase& database) {
-        return database.name.user == one.user;
-      };
-      if (!options_.choice.is_partial() || std::ranges::any_of(databases_, is_theirs))
-        namespaces_.push_back(one);
-    }
-  } else if (!ChangesOwner()) {
+void Restorer::PlanDatabases() {
+  databases_ = keys_.ChosenDatabases();
+  std::set<std::string> owners;  // On the target. The shared databases have an empty one.
+  for (const slots::WholeDatabase& one : target_.layout()->databases) owners.insert(one.name.user);
+  const bool has_shared = owners.contains("");
+  for (const slots::WholeDatabase& database : databases_) {
+    if (!target_.HasDatabase(database.name)) ++report_.new_databases;
+    if (!owners.insert(database.name.user).second || !has_shared) continue;
+    report_.warnings.push_back(absl::StrCat("Warning: with a database of its own, user '",
+                                            database.name.user,
+                                            "' does not see the shared databases."));
+  }
+  // Even a partial restore needs the namespace of a database's user, which says if it is isolated.
+  for (const slots::UserNamespace& one : record_.namespaces) {
+    const auto is_theirs = [&](const slots::WholeDatabase& database) {
+      return database.name.user == one.user;
+    };
+    if (!options_.choice.is_partial() || std::ranges::any_of(databases_, is_theirs))
+      namespaces_.push_back(one);
+  }
+}
+
+absl::Status Restorer::PlanLibraries() {
+  libraries_ = keys_.ChosenLibraries();
+  if (!target_.takes_whole_databases()) {
     // This target has one set of libraries. It gets those that belong to its keys.
     const std::string prefix = slots::LibraryPrefixFor(options_.choice.user);
-    for (const auto& [name, code] : keys_.ChosenLibraries()) {
+    for (const auto& [name, code] : std::exchange(libraries_, {})) {
       if (slots::LibraryPrefixOf(name) == prefix)
         libraries_.emplace(name.substr(prefix.size()), slots::SplitPrefix(code).text);
     }
   }
+  // A single port does not say if its login is isolated, so a tenant's code could reach all users.
+  const bool may_stray = target_.login().has_value() && !options_.choice.user.empty();
+  if (!libraries_.empty() && (may_stray || ChangesOwner())) {
+    libraries_.clear();
+    report_.warnings.emplace_back(
+        "Function libraries are left out. To restore them, name an ordinary port.");
+  }
   report_.libraries = libraries_.size();
+  if (options_.replace) return absl::OkStatus();
+  absl::Status fits = CheckLibraries(libraries_, target_);
+  if (!absl::IsFailedPrecondition(fits)) return fits;
+  return WithAdvice(std::move(fits), "To restore only keys, add --match '*'.");
 }
 
 absl::Status Restorer::PlanUsersAndSettings() {

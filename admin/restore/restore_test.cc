@@ -401,21 +401,35 @@ TEST_F(RestoreTest, ASinglePortGivesAUsersKeysToAnotherLoginOnlyInEmptyDatabases
     EXPECT_THAT(Refusal(), HasSubstr("of user 'shop' into the databases that user 'default' sees"));
   }
   target_.keys.clear();
-  EXPECT_THAT(Succeed().warnings, ElementsAre(HasSubstr("log in as that user")));
+  EXPECT_THAT(Succeed().warnings,
+              ElementsAre(HasSubstr("log in as that user"), HasSubstr("libraries are left out")));
   EXPECT_THAT(target_.changes, ElementsAre("keys 0"));
 }
 
 TEST_F(RestoreTest, ASinglePortGivesAUserWithDatabasesItsOwnKeysAndNotTheSharedOnes) {
-  AddFile(RdbText().WholeDatabase({"", 0}).Library().Select(kWholeSlot).Key("shared"));
+  AddFile(RdbText().WholeDatabase({"", 0}).Library().Key("hashed").Select(kWholeSlot).Key("whole"));
   AddFile(RdbText().WholeDatabase({"shop", 0}).Library("shop"));
   target_.kind = Kind::kSinglePort;
   target_.single_port_login = "shop";
   target_.keys["0"]["private"] = "own";
   options_.replace = true;
-  EXPECT_THAT(Refusal(), AllOf(HasSubstr("the shared keys"), HasSubstr("--database-user")));
+  for (const bool whole : {false, true}) {
+    options_.choice.whole = whole;
+    EXPECT_THAT(Refusal(), AllOf(HasSubstr("the shared keys"), HasSubstr("--database-user")));
+  }
   options_.choice.user = "shop";
+  EXPECT_THAT(Succeed().warnings, ElementsAre(HasSubstr("libraries are left out")));
+  EXPECT_THAT(target_.libraries, IsEmpty());
+}
+
+TEST_F(RestoreTest, AUsersFirstDatabaseCausesAWarningIfItHidesSharedOnes) {
+  AddFile(RdbText().WholeDatabase({"shop", 0}).WholeDatabase({"shop", 1}));
+  options_.dry_run = true;
   EXPECT_THAT(Succeed().warnings, IsEmpty());
-  EXPECT_THAT(target_.changes, ElementsAre("library app"));
+  target_.databases = {{slots::kSlotCount, {"", 0}}};
+  EXPECT_THAT(Succeed().warnings, ElementsAre(HasSubstr("'shop' does not see the shared")));
+  target_.databases.push_back({slots::kSlotCount + 1, {"shop", 2}});
+  EXPECT_THAT(Succeed().warnings, IsEmpty());
 }
 
 TEST_F(RestoreTest, AUserThatReturnsWithoutItsDatabasesGetsAnEmptyNamespace) {
@@ -440,7 +454,7 @@ TEST_F(RestoreTest, ADifferentLibraryIsRefusedUnlessItMayBeReplaced) {
   AddFile(RdbText().Library().Library("shop").Key("a"));
   for (const std::string tenant : {"", "shop"}) {
     target_.libraries = {{slots::LibraryPrefixFor(tenant) + "app", LibraryText(tenant, "own")}};
-    EXPECT_THAT(Refusal(), HasSubstr("has a different function library"));
+    EXPECT_THAT(Refusal(), AllOf(HasSubstr("different function library"), HasSubstr("--match")));
   }
   options_.replace = true;
   Succeed();

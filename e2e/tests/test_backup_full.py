@@ -131,6 +131,8 @@ class FullBackupTest(BackupTest):
             call(node, user, "SET", "key", "newer")
             restore_as(user, "--database-user", user)
             self.assertEqual(call(node, user, "GET", "key"), user.encode())
+        self.assertEqual(call(node, "shop", "FUNCTION", "LIST"), [])
+        self.restore(node, "--database-user", "shop", "--keep-existing")
         self.assertEqual(len(call(node, "shop", "FUNCTION", "LIST")), 1)
         self.assertEqual(node.call("FUNCTION", "LIST"), [])
 
